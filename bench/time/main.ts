@@ -1,8 +1,9 @@
 /**
  * Shows where the time of `test --races-only` goes. It counts the requests by their purpose, and
- * the processor time by process. It needs Linux, a build, and the machine to itself.
+ * the processor time by process. With `--failover`, it measures `run --scenario failover` instead. It
+ * needs Linux, a build, and the machine to itself.
  *
- *     npm run bench:time -- [FOLDER] [--earlier CLI]
+ *     npm run bench:time -- [FOLDER] [--failover] [--earlier CLI]
  *
  * FOLDER has an application and its redlock-chaos.yaml. Without it, a small shop of our own is
  * tested. CLI is the redlock-chaos.js of another build, which is then measured first.
@@ -16,12 +17,13 @@ import { Processes } from './processes.ts';
 import { Purposes } from './purposes.ts';
 
 const SAMPLE_INTERVAL = 500;
-const TEST = ['test', '--races-only', '--infra', 'local', '--for', '1h', '--json'];
+const RACES = ['test', '--races-only', '--for', '1h'];
+const FAILOVER = ['run', '--scenario', 'failover'];
 
 type Figures = ReadonlyMap<string, number>;
 
 const { values, positionals } = parseArgs({
-  options: { earlier: { type: 'string' } },
+  options: { earlier: { type: 'string' }, failover: { type: 'boolean' } },
   allowPositionals: true,
 });
 const [project] = positionals;
@@ -43,6 +45,34 @@ const processorFiguresOf = ({ times }: Processes): [string, number][] => {
     .sort(([one], [other]) => one.localeCompare(other));
 };
 
+interface Printed {
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+const failoverFiguresOf = ({ stderr }: Printed): [string, number][] => [
+  ['finished failovers', stderr.match(/^Failover \d+ of \d+/gm)?.length ?? 0],
+];
+
+const raceFiguresOf = async (
+  { stdout, stderr }: Printed,
+  purposes: Purposes,
+): Promise<[string, number][]> => {
+  const { test, findings = [] } = JSON.parse(stdout || '{}');
+  if (!test?.data) throw new Error(`the test has raced nothing:\n${stderr}`);
+  const counts = [...(await purposes.count())].filter(([, count]) => count > 0);
+  const requests = counts.reduce((sum, [, count]) => sum + count, 0);
+  const pairs = test.data.pairs?.raced ?? 1;
+  return [
+    ['the first bug (s)', Number(/Bug after ([\d.]+) s/.exec(stderr)?.[1])],
+    ['findings', findings.length],
+    ['pairs', pairs],
+    ['requests for each pair', requests / pairs],
+    ['requests', requests],
+    ...counts.map(([purpose, count]): [string, number] => [`requests: ${purpose}`, count]),
+  ];
+};
+
 const measure = async (name: string, cli?: string): Promise<Figures> => {
   const folder = join(ROOT, '.redlock-chaos', 'bench', 'time', name);
   const cwd = resolve(project ?? folder);
@@ -51,12 +81,13 @@ const measure = async (name: string, cli?: string): Promise<Figures> => {
   const memory: number[] = [];
   const timer = setInterval(() => {
     processes.sample();
-    purposes.sample();
+    if (!values.failover) purposes.sample();
     memory.push(processes.megabytes);
   }, SAMPLE_INTERVAL);
   const began = { at: performance.now(), idle: idleSeconds() };
-  const args = [...TEST, ...(project ? [] : shopArguments(100))];
-  const { stdout, stderr } = await invoke({
+  const command = values.failover ? FAILOVER : RACES;
+  const args = [...command, '--infra', 'local', '--json', ...(project ? [] : shopArguments(100))];
+  const printed = await invoke({
     folder,
     cwd,
     args,
@@ -65,19 +96,10 @@ const measure = async (name: string, cli?: string): Promise<Figures> => {
   }).finally(() => clearInterval(timer));
   const whole = (performance.now() - began.at) / 1_000;
   const idle = idleSeconds() - began.idle;
-  const { test, findings = [] } = JSON.parse(stdout || '{}');
-  if (!test?.data) throw new Error(`the test has raced nothing:\n${stderr}`);
-  const counts = [...(await purposes.count())].filter(([, count]) => count > 0);
-  const requests = counts.reduce((sum, [, count]) => sum + count, 0);
-  const pairs = test.data.pairs?.raced ?? 1;
   return new Map([
     ['the whole test (s)', whole],
-    ['the first bug (s)', Number(/Bug after ([\d.]+) s/.exec(stderr)?.[1])],
-    ['findings', findings.length],
-    ['pairs', pairs],
-    ['requests for each pair', requests / pairs],
-    ['requests', requests],
-    ...counts.map(([purpose, count]) => [`requests: ${purpose}`, count] as const),
+    ...(values.failover ? failoverFiguresOf(printed) : await raceFiguresOf(printed, purposes)),
+    ['starts of instances', processes.instances.size],
     ...processorFiguresOf(processes),
     ['idle time of the processors (%)', (100 * idle) / (whole * cpus().length)],
     ['most memory in the first half (MB)', Math.max(...memory.slice(0, memory.length / 2))],

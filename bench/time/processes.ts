@@ -49,6 +49,8 @@ const ownerOf = (sampled: Process, isInInstance: boolean): Owner => {
 export class Processes {
   /** By the id of the process. */
   readonly times = new Map<string, { name: string; owner: Owner; seconds: number }>();
+  /** The ids of the processes that a supervisor has started, one for each instance. */
+  readonly instances = new Set<string>();
 
   sample(): void {
     const all = readdirSync('/proc').filter(Number).flatMap(readProcess);
@@ -62,7 +64,11 @@ export class Processes {
         seconds += sampled.secondsOfEndedChildren;
         for (const child of children) seconds += child.seconds;
       } else {
-        for (const child of children) visit(child, isInInstance || name === 'node supervisor.js');
+        const isSupervisor = name === 'node supervisor.js';
+        for (const child of children) {
+          if (isSupervisor) this.instances.add(child.id);
+          visit(child, isInInstance || isSupervisor);
+        }
       }
       seconds = Math.max(seconds, this.times.get(sampled.id)?.seconds ?? 0);
       this.times.set(sampled.id, { name, owner: ownerOf(sampled, isInInstance), seconds });

@@ -25,3 +25,13 @@ it('ends at its limit, or with its run', async () => {
   run.abort(new Error('interrupted'));
   await expect(long).rejects.toThrow('interrupted');
 });
+
+it('looks less often in a long wait, and still notices its end soon', async () => {
+  const end = Date.now() + 60_000;
+  const isMet = vi.fn(() => Date.now() >= end);
+  const waiting = new CallNews(clock, new AbortController().signal).until(isMet, 100_000, 10);
+  await vi.advanceTimersByTimeAsync(60_100);
+  expect(isMet).toHaveLastReturnedWith(true);
+  expect(isMet.mock.calls.length).toBeLessThan(1_000);
+  expect(await waiting).toBe(true);
+});
