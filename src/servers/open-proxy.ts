@@ -1,9 +1,6 @@
-/**
- * Opens the proxy for a running cluster. The proxy runs in a worker thread that all runs of this
- * process share.
- */
+/** Opens the proxy for a running cluster, in one of the worker threads of proxy-threads.ts. */
 
-import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
+import { MessageChannel } from 'node:worker_threads';
 import { DATA_NODE } from '../model/data.ts';
 import { InfrastructureError, messageOf } from '../model/errors.ts';
 import { KEY_STORING_ROLES } from '../model/topology.ts';
@@ -12,31 +9,9 @@ import { OtherServer } from './kinds/other/server.ts';
 import { knownServersOf } from './known-servers.ts';
 import type { ProxiedServer } from './links/proxy/protocol.ts';
 import { type ProxyOptions, QueryProxy } from './links/proxy/proxy.ts';
-import { programOf } from './runtime/package-root.ts';
+import { threadForProxy } from './proxy-threads.ts';
 import type { ClusterPlan } from './runtime/plan.ts';
 import { ignoresHandshakes } from './tls-trouble.ts';
-
-let thread: Worker | undefined;
-/** The error with which the last thread ended. */
-let crash: unknown;
-
-/** Returns the proxy's thread. It starts at the first call, and does not keep the process alive. */
-export const startProxyThread = (): Worker => {
-  if (thread) return thread;
-  thread = new Worker(programOf('src/servers/proxy-thread')).on('error', (error) => {
-    thread = undefined;
-    crash = error;
-  });
-  thread.unref();
-  return thread;
-};
-
-/** Opens a channel to a new proxy in the thread. */
-const portToHost = (): MessagePort => {
-  const { port1: ownPort, port2: hostPort } = new MessageChannel();
-  startProxyThread().postMessage(hostPort, [hostPort]);
-  return ownPort;
-};
 
 /**
  * The proxy forwards the traffic of all servers that store keys. It also watches the keys of each
@@ -81,12 +56,13 @@ export const openProxy = async (
     for (const link of cluster.links) link.refuseWhileDead();
     servers.push(...cluster.withRole('sentinel').map(({ name, role }) => ({ name, role })));
   }
+  const thread = threadForProxy();
   // If the thread has crashed, that is the real cause of the failure.
   const onFailure = (error: InfrastructureError): void =>
     options.onFailure(
-      thread || crash === undefined
+      thread.crash === undefined
         ? error
-        : new InfrastructureError(`the proxy: ${messageOf(crash)}`, { cause: crash }),
+        : new InfrastructureError(`the proxy: ${messageOf(thread.crash)}`, { cause: thread.crash }),
     );
   const links = [...cluster.clientLinks];
   // The server of `--data` keeps the application's data. It is proxied only in a test of that data,
@@ -103,5 +79,7 @@ export const openProxy = async (
       address: dataAddress,
     });
   }
-  return QueryProxy.open(portToHost(), { ...options, onFailure, servers, links });
+  const { port1: ownPort, port2: hostPort } = new MessageChannel();
+  thread.worker.postMessage(hostPort, [hostPort]);
+  return QueryProxy.open(ownPort, { ...options, onFailure, servers, links });
 };

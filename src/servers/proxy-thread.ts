@@ -1,6 +1,6 @@
 /**
- * The entry point of the worker thread in which the proxy runs. The thread serves all runs of the
- * process: `open-proxy.ts` sends it a message port for each.
+ * The entry point of a worker thread in which the proxy runs. The thread serves many runs, and
+ * `open-proxy.ts` sends it a message port for each.
  */
 import { type MessagePort, parentPort } from 'node:worker_threads';
 import { hostProxy } from './links/proxy/proxy-host.ts';

@@ -18,7 +18,8 @@ import type { CommandSupport } from '../servers/kinds/redis/command-support.ts';
 import { mayEvictKeys } from '../servers/kinds/redis/eviction.ts';
 import { refusingServerOf } from '../servers/kinds/redis/refusal-words.ts';
 import type { ProxyOptions, QueryProxy } from '../servers/links/proxy/proxy.ts';
-import { openProxy, startProxyThread } from '../servers/open-proxy.ts';
+import { openProxy } from '../servers/open-proxy.ts';
+import { threadForProxy } from '../servers/proxy-threads.ts';
 import type { ClusterPlan } from '../servers/runtime/plan.ts';
 import type { Runtime } from '../servers/runtime/runtime.ts';
 import { startCluster } from '../servers/start-cluster.ts';
@@ -261,7 +262,7 @@ export class Testbed implements AsyncDisposable {
     let dockerGuard: DockerGuard | undefined;
     try {
       // The proxy's thread and the contenders load their code while the servers start.
-      startProxyThread();
+      threadForProxy();
       guard =
         program &&
         (await RunGuard.open({

@@ -60,6 +60,10 @@ export class StartTurns {
     return this.#areCostly;
   }
 
+  isAwaitedFor(purpose: Purpose): boolean {
+    return this.#waiting.some(({ rank }) => PURPOSES[rank] === purpose);
+  }
+
   /** Only the first start says whether they are costly, since it has had the machine to itself. */
   measured({ time, processorTime }: StartCost): void {
     this.#patience = time;

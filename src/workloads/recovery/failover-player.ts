@@ -92,7 +92,6 @@ export class FailoverPlayer implements AsyncDisposable {
   readonly #troubledLaps = new Map<PlannedFailover, RunResult>();
   readonly #refusalControls = new RefusalControls();
   #chainCount = 0;
-  #hasStarted = false;
 
   constructor(options: PlayerOptions) {
     this.#options = options;
@@ -291,13 +290,11 @@ export class FailoverPlayer implements AsyncDisposable {
       attempt.handle = handle;
     };
     const began = host.now();
-    const isFirst = !this.#hasStarted;
-    this.#hasStarted = true;
     const onReady = (processorTime: Millis): void => {
       const time = pool.setupDump.laterStartAfter(host.now() - began);
       startTurns.measured({ time, processorTime });
-      // A start beside it would delay the first result, so the first run keeps its turn until its fault.
-      if (!isFirst) turn[Symbol.dispose]();
+      // Any other start would delay the demotions, so the last of those keeps its turn until its fault.
+      if (!planned.isTelling || startTurns.isAwaitedFor('telling')) turn[Symbol.dispose]();
     };
     const stream = chain ? { onDoubt, onRefusal } : control && { control };
     attempt.result = await execute(this.#withStream(planned.plan, { ...stream, onReady }), {

@@ -61,6 +61,7 @@ export interface RecoveryHost {
   readonly startTurns: {
     readonly areCostly: boolean | undefined;
     measured(cost: { readonly time: Millis; readonly processorTime: Millis }): void;
+    isAwaitedFor(purpose: StartPurpose): boolean;
     take(purpose: StartPurpose, isOptional?: () => boolean): Promise<Disposable>;
   };
   /** Resolves when the machine has room for another run. */
