@@ -40,6 +40,12 @@ it('finds an overlap thousands of holds after a holder has crashed', async () =>
   expect(text).toMatch(/^a and b were both in the critical section of k for 10 s/);
 });
 
+it('says that a long hold may have more overlaps than it has counted', async () => {
+  const turns = Array.from({ length: 1_100 }, (_, n) => `a+${4 * n + 1} a-${4 * n + 3}`);
+  const { checks } = await verdictOnLines(log(`x+0 ${turns.join(' ')} x-5000`), {});
+  expect(checks[0]?.measured.what).toMatch(/^at least 1,?000 overlaps$/);
+});
+
 describe('two logs, one after the other in a file', () => {
   it('overlap by their times', async () => {
     const { exitCode, text, lines } = await judged(log('a+0 a-40 b+5 b-45'));

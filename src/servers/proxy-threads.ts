@@ -14,7 +14,7 @@ const OVERLOAD = 0.5;
 const SHORTEST_MEASUREMENT: Millis = 5_000;
 const MOST_THREADS = 4;
 
-export class ProxyThread {
+class ProxyThread {
   readonly worker = new Worker(programOf('src/servers/proxy-thread'));
   /** The error with which it has ended. */
   crash: unknown;
@@ -40,14 +40,22 @@ export class ProxyThread {
   }
 }
 
+/** Undefined if a further thread should be started. */
+export const threadWithRoom = <Thread extends Pick<ProxyThread, 'load'>>(
+  threads: readonly Thread[],
+): Thread | undefined => {
+  const [calmest] = threads.toSorted((one, other) => one.load - other.load);
+  return calmest && (calmest.load < OVERLOAD || threads.length >= MOST_THREADS)
+    ? calmest
+    : undefined;
+};
+
 let threads: ProxyThread[] = [];
 
 /** Starts a thread if none has room. No thread keeps the process alive. */
 export const threadForProxy = (): ProxyThread => {
   threads = threads.filter(({ crash }) => crash === undefined);
-  const [calmest] = threads.toSorted((one, other) => one.load - other.load);
-  if (calmest && (calmest.load < OVERLOAD || threads.length >= MOST_THREADS)) return calmest;
-  const thread = new ProxyThread();
-  threads.push(thread);
+  const thread = threadWithRoom(threads) ?? new ProxyThread();
+  if (!threads.includes(thread)) threads.push(thread);
   return thread;
 };

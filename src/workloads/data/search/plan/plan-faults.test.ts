@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type DataFault, RACE_FIRST } from '../../../../model/data.ts';
 import type { CallProfile } from '../../../../model/stored/call-profile.ts';
 import { WORK_NODE } from '../../../../model/work-route.ts';
-import { namesOf, place, profileOf, SERVICE } from '../../service/service.fixture.ts';
+import { namesOf, place, profileOf, SERVICE, serviceOn } from '../../service/service.fixture.ts';
 import { caseOf } from './plan-data.ts';
 import { type FaultPlanning, injectedFaultsOf, planFault, sharedAmong } from './plan-faults.ts';
 
@@ -158,5 +158,14 @@ describe('the trials of a fault for several pairs of requests', () => {
       [0, 3],
       [3, 0],
     ]);
+  });
+});
+
+it('misses no failover if requests only wait for rows, which it cannot take away', () => {
+  const profile = profileOf([place('lock')], { sqlServers: ['data'] });
+  const service = serviceOn('managed', 'postgresql');
+  expect(planFault('failover', { ...locked(profile), service, barriers: ['data'] })).toMatchObject({
+    cases: [],
+    isMoot: true,
   });
 });

@@ -151,8 +151,8 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
 export type OnReady = (processorTime: Millis) => void;
 
 /** An application that checks its schema at each start may cost its database more than itself. */
-const timeInServer = ({ at, reply, listens, traits }: Exchange): Millis =>
-  reply && !listens && !traits.takesLock ? nanosToMillis(reply.at - at) : 0;
+const timeInServer = ({ at, reply, listens, traits, omitted = 0 }: Exchange): Millis =>
+  reply && !listens && !traits.takesLock ? (1 + omitted) * nanosToMillis(reply.at - at) : 0;
 
 /** Starts all instances, and resolves when they are ready. */
 export const startInstances = async (
