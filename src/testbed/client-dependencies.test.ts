@@ -147,7 +147,10 @@ it.each([
 
 const foundAmong = (files: Readonly<Record<string, string>>, command: string) => {
   const project = mkdtempSync(join(folder, 'tests', 'project-'));
-  for (const [file, text] of Object.entries(files)) writeFileSync(join(project, file), text);
+  for (const [file, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(project, file)), { recursive: true });
+    writeFileSync(join(project, file), text);
+  }
   return foundIn(basename(project), command);
 };
 
@@ -189,6 +192,21 @@ it.each([
   const { project } = foundAmong(files, 'gunicorn wsgi');
   expect(project).toMatchObject({ clientsInCode: ['django'], databaseSettings: 'settings.py' });
   expect(project.versions['psycopg']).toBe(version);
+});
+
+it.each([
+  ['txredisapi', []],
+  ['redis', ['redis-py']],
+])('believes the environment, if the extra `redis` has installed %s', (installed, expected) => {
+  const packages = '.venv/lib/python3.15/site-packages';
+  const files = {
+    'requirements.txt': 'chat[redis]',
+    '.venv/pyvenv.cfg': '',
+    [`${packages}/chat-1.0.dist-info/METADATA`]: '',
+    [`${packages}/${installed}-5.0.dist-info/METADATA`]: '',
+  };
+  const { clients } = foundAmong(files, '.venv/bin/chat');
+  expect(clients.flatMap(({ name }) => (name === 'redis-py' ? name : []))).toEqual(expected);
 });
 
 it.each(['classes:./*', "'*'", 'HikariCP-4.0.3.jar:mysql-connector-j-8.4.0.jar'])(

@@ -58,14 +58,21 @@ const readLanguage = (language: Language, files: ProjectFiles, command: readonly
   const manifestWith = (name: string) => manifests.find(({ words }) => words.includes(name))?.file;
   const hasPackage = (name: string): boolean =>
     (manifestWith(name) ?? findPackage?.(name)) !== undefined;
+  const hasEnvironment = manifests.some(({ words }) =>
+    words.some((word) => findPackage?.(word)?.isInEnvironment),
+  );
   const measured = (Object.entries(language.measured) as [ClientId, ClientSigns][]).filter(
     ([, { drivers }]) => drivers?.some(hasPackage) ?? true,
   );
   const traces = measured.map(([id, signs]): Traces => {
     const { listed, code, creates, predecessor, package: name } = signs;
     const source = sources.find(({ text }) => code.test(text) && (creates?.test(text) ?? true));
-    const manifest = manifests.find(({ words }) => words.some((word) => listed?.test(word)));
     const installed = name === undefined ? undefined : findPackage?.(name);
+    // A word may mislead: `celery[redis]` installs redis-py, but `matrix-synapse[redis]` another client.
+    const isAbsent = hasEnvironment && name !== undefined && !installed;
+    const manifest = manifests.find(
+      ({ words }) => !isAbsent && words.some((word) => listed?.test(word)),
+    );
     const hasOnlyPredecessor = !manifest && predecessor?.packages.some(hasPackage);
     return {
       id,

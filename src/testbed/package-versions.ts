@@ -13,6 +13,8 @@ export interface Package {
   readonly version: string;
   /** The file or the folder that has it. */
   readonly file: string;
+  /** `file` is a virtual environment, which has all packages that the application can import. */
+  readonly isInEnvironment?: true;
 }
 
 export type FindPackage = (name: string) => Package | undefined;
@@ -63,7 +65,7 @@ const installedIn = (files: ProjectFiles, environment: string): [string, Package
     .flatMap((python) => namesIn(join(libraries, python, 'site-packages')))
     .flatMap((entry): [string, Package][] => {
       const [, name, version] = /^(.+)-(\d[^-]*)\.dist-info$/.exec(entry) ?? [];
-      return name && version ? [[name, { version, file: environment }]] : [];
+      return name && version ? [[name, { version, file: environment, isInEnvironment: true }]] : [];
     });
 };
 
