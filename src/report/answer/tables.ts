@@ -82,7 +82,9 @@ const failoverCellOf = (failover: FailoverCase, answer: Answer): Cell => {
   const own = answer.failovers.find((tried) => tried.name === name);
   if (own) {
     const { mark, text, problems } = cellOf(own, answer);
-    const shownMark = mark === 'untested' ? 'open' : mark;
+    // A failover without a result may still share in a problem that another one has proved.
+    const isOpen = mark === 'untested' || (mark === 'fails' && own.why !== undefined);
+    const shownMark = isOpen ? 'open' : mark;
     return { mark: shownMark, text: own.why ?? text, problems, run: own.runs[0] };
   }
   const { untried = [] } = answer.results.test?.recovery ?? {};

@@ -259,6 +259,14 @@ it('says that the time ran out while an instance was not back', async () => {
   expect(printed([run])).toContain('? ended early #1');
 });
 
+it('marks no cell as failed that has no result, although it shares in a problem', () => {
+  const clientAdvice = [adviceOn('ioredis', 'leave-read-only')];
+  const work = { kind: 'uncounted', why: 'the test ended', reason: 'out-of-time' } as const;
+  const slow = changed(recovered, { failover: 'frozen', isSlow: true, clientAdvice, work });
+  const answer = printed([changed(DEMOTED, { clientAdvice }), slow], { isOutOfTime: true });
+  expect(answer).toMatch(/freezes +\? out of time #1 #2/);
+});
+
 it('proves only the first three bugs', () => {
   const runs = ['a', 'b', 'c', 'd'].map((server) => changed(stuck, { server }));
   const answer = printedResults(testWith(runs));
