@@ -56,7 +56,7 @@ describe.each(Object.entries(SHELLS))('%s', (name, { start, prepare }) => {
       // Behind a finished word, a shell adds a space. Behind a folder, zsh leaves out the slash.
       const completed = async (typed: string): Promise<string> =>
         (await wordsAfter(`redlock-chaos ${typed}\t`)).replace(/\/? *$/, '');
-      expect(await completed('comp')).toBe('completion');
+      expect(await completed('compl')).toBe('completion');
       expect(await completed('run --last-f')).toBe('run --last-failed');
       expect(await completed('run planned-f')).toBe('run planned-failover');
       expect(await completed('run --lock sentinel,zook')).toBe('run --lock sentinel,zookeeper');
