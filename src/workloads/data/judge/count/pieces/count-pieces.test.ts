@@ -8,6 +8,7 @@ import { countedWorkOf } from '../measures.ts';
 import { quantitiesOf } from '../quantities.ts';
 import { workGaugesAmong } from '../work-gauges.ts';
 import { countPieces } from './count-pieces.ts';
+import { ledgersOf } from './ledgers.ts';
 import { RowLog } from './row-log.ts';
 
 const NOW = Date.UTC(2030, 0, 2);
@@ -269,3 +270,24 @@ it.for([
     expect(miscountOf(countOf(shop, [OK, FAILED, FAILED, OK]))).toBe(miscount);
   },
 );
+
+it.each([2, 5])('expects of %i requests with one table only what each of them leaves', (count) => {
+  const requests = Array.from({ length: count }, (_, at) => `POST /${at}`);
+  const added = requests
+    .flatMap((_, at) => Array<string>(CALM).fill(at === 0 ? 'created' : 'paid'))
+    .map((event, at) => ({ id: `${at + 1}`, event, state: 'sent' }));
+  const changes = [{ table: 'events', key: ['id'], references: {}, added, removed: [] }];
+  const rows = { id: 'events', name: 'rows', kind: 'rows', table: 'events', step: 1 } as const;
+  const [ledger] = ledgersOf({
+    tables: new RowLog().see(changes, { began: 1, ended: 2 }),
+    gauges: [{ ...rows, requests }],
+    earlierOf: () => added.length,
+    now: NOW,
+  });
+  expect(ledger?.gauges.map(({ id }) => id)).toEqual([
+    'events',
+    'events.event set',
+    'events.state set',
+    'events.state = sent',
+  ]);
+});

@@ -9,7 +9,7 @@ import { type Quantities, quantitiesOf } from '../quantities.ts';
 import { type Link, linksBetween, type Piece, usualAmong } from './links.ts';
 import type { NewRows } from './row-log.ts';
 
-/** The last so many pieces before the stream show what is usual. */
+/** Before the stream, each request is sent so many times in a row. Those pieces show what is usual. */
 const SAMPLE_SIZE = 4;
 
 export interface Entry {
@@ -44,7 +44,7 @@ export interface LedgerSource {
 const rowGaugeIn = ({ gauges }: LedgerSource, { table }: NewRows): Gauge | undefined =>
   gauges.find((gauge) => gauge.kind === 'rows' && gauge.table === table);
 
-/** The sample has only one kind of request, and says nothing about the rows of another kind. */
+/** A linked table belongs to the ledger only if the same requests fill it. */
 const fits = (link: Link, own: Gauge | undefined, { requests }: Gauge): boolean =>
   own
     ? own.requests.join() === requests.join() && (!link.isLoose || own.step === link.step)
@@ -60,6 +60,13 @@ const isShifted = (link: Link, sample: readonly Piece[], other: NewRows, source:
   return sample.flatMap(link.rowsOf).some((row) => later.some(({ values }) => values === row));
 };
 
+/** Requests that share a table may leave different rows there, such as `created` and `paid` events. */
+const usualForEachRequest = (amounts: readonly number[]): number => {
+  const ofRequests = Map.groupBy(amounts.toReversed(), (_, at) => Math.floor(at / SAMPLE_SIZE));
+  const [step = 0, ...others] = new Set(ofRequests.values().map(usualAmong));
+  return others.length === 0 ? step : 0;
+};
+
 const ledgerOf = (
   table: NewRows,
   first: Gauge,
@@ -67,9 +74,10 @@ const ledgerOf = (
   source: LedgerSource,
   unsorted: Set<NewRows>,
 ): Ledger => {
-  const rows = table.rows.slice(Math.max(0, earlier - SAMPLE_SIZE));
+  const sampleSize = Math.min(earlier, SAMPLE_SIZE * first.requests.length);
+  const rows = table.rows.slice(earlier - sampleSize);
   const pieces = rows.map(({ values }): Piece => new Map([[table.table, [values]]]));
-  const sample = pieces.slice(0, Math.min(earlier, SAMPLE_SIZE));
+  const sample = pieces.slice(0, sampleSize);
   const members = [table];
   const loose = new Set<string>();
   for (const known of members) {
@@ -99,7 +107,7 @@ const ledgerOf = (
   const usual = entries.slice(0, sample.length).map(({ quantities }) => quantities);
   const gauges = [...new Map(usual.flatMap((quantities) => [...quantities]))].flatMap(
     ([id, { amount: _, ...quantity }]): Gauge[] => {
-      const step = usualAmong(usual.map((quantities) => quantities.get(id)?.amount ?? 0));
+      const step = usualForEachRequest(usual.map((quantities) => quantities.get(id)?.amount ?? 0));
       if (quantity.kind === 'sum' || step === 0) return [];
       const isPrompt = source.gauges.some((known) => known.id === id && known.isPrompt);
       return [{ ...quantity, id, step, requests: first.requests, isPrompt }];
