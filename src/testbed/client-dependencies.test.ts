@@ -195,19 +195,23 @@ it.each([
 });
 
 it.each([
-  ['txredisapi', []],
-  ['redis', ['redis-py']],
-])('believes the environment, if the extra `redis` has installed %s', (installed, expected) => {
-  const packages = '.venv/lib/python3.15/site-packages';
-  const files = {
-    'requirements.txt': 'chat[redis]',
-    '.venv/pyvenv.cfg': '',
-    [`${packages}/chat-1.0.dist-info/METADATA`]: '',
-    [`${packages}/${installed}-5.0.dist-info/METADATA`]: '',
-  };
-  const { clients } = foundAmong(files, '.venv/bin/chat');
-  expect(clients.flatMap(({ name }) => (name === 'redis-py' ? name : []))).toEqual(expected);
-});
+  ['txredisapi', '', []],
+  ['redis', '', ['redis-py']],
+  ['hiredis', 'include-system-site-packages = true', ['redis-py']],
+])(
+  'asks the environment, in which the extra `redis` has put %s',
+  (installed, settings, expected) => {
+    const packages = '.venv/lib/python3.15/site-packages';
+    const files = {
+      'requirements.txt': 'chat[redis]',
+      '.venv/pyvenv.cfg': settings,
+      [`${packages}/chat-1.0.dist-info/METADATA`]: '',
+      [`${packages}/${installed}-5.0.dist-info/METADATA`]: '',
+    };
+    const { clients } = foundAmong(files, '.venv/bin/chat');
+    expect(clients.flatMap(({ name }) => (name === 'redis-py' ? name : []))).toEqual(expected);
+  },
+);
 
 it.each(['classes:./*', "'*'", 'HikariCP-4.0.3.jar:mysql-connector-j-8.4.0.jar'])(
   'finds the libraries on the class path %s',

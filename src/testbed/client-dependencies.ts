@@ -58,9 +58,8 @@ const readLanguage = (language: Language, files: ProjectFiles, command: readonly
   const manifestWith = (name: string) => manifests.find(({ words }) => words.includes(name))?.file;
   const hasPackage = (name: string): boolean =>
     (manifestWith(name) ?? findPackage?.(name)) !== undefined;
-  const hasEnvironment = manifests.some(({ words }) =>
-    words.some((word) => findPackage?.(word)?.isInEnvironment),
-  );
+  const hasEnvironment = (): boolean =>
+    manifests.some(({ words }) => words.some((word) => findPackage?.(word)?.isInEnvironment));
   const measured = (Object.entries(language.measured) as [ClientId, ClientSigns][]).filter(
     ([, { drivers }]) => drivers?.some(hasPackage) ?? true,
   );
@@ -69,10 +68,9 @@ const readLanguage = (language: Language, files: ProjectFiles, command: readonly
     const source = sources.find(({ text }) => code.test(text) && (creates?.test(text) ?? true));
     const installed = name === undefined ? undefined : findPackage?.(name);
     // A word may mislead: `celery[redis]` installs redis-py, but `matrix-synapse[redis]` another client.
-    const isAbsent = hasEnvironment && name !== undefined && !installed;
-    const manifest = manifests.find(
-      ({ words }) => !isAbsent && words.some((word) => listed?.test(word)),
-    );
+    const naming = manifests.find(({ words }) => words.some((word) => listed?.test(word)));
+    const isAbsent = naming && name !== undefined && !installed && hasEnvironment();
+    const manifest = isAbsent ? undefined : naming;
     const hasOnlyPredecessor = !manifest && predecessor?.packages.some(hasPackage);
     return {
       id,

@@ -61,11 +61,14 @@ export const nodePackagesIn = (files: ProjectFiles): FindPackage => {
 
 const installedIn = (files: ProjectFiles, environment: string): [string, Package][] => {
   const libraries = files.readablePathOf(join(environment, 'lib'));
+  const settings = files.read(join(environment, 'pyvenv.cfg'));
+  const isWhole = !/^include-system-site-packages *= *true/im.test(settings);
+  const origin = { file: environment, ...(isWhole && { isInEnvironment: true as const }) };
   return namesIn(libraries)
     .flatMap((python) => namesIn(join(libraries, python, 'site-packages')))
     .flatMap((entry): [string, Package][] => {
       const [, name, version] = /^(.+)-(\d[^-]*)\.dist-info$/.exec(entry) ?? [];
-      return name && version ? [[name, { version, file: environment, isInEnvironment: true }]] : [];
+      return name && version ? [[name, { version, ...origin }]] : [];
     });
 };
 
