@@ -1,15 +1,15 @@
-/** Opens the proxy for a running cluster, in one of the worker threads of proxy-threads.ts. */
+/** Opens the proxy for a running cluster, in one of the worker threads of choose-thread.ts. */
 
 import { MessageChannel } from 'node:worker_threads';
 import { DATA_NODE } from '../model/data.ts';
 import { InfrastructureError, messageOf } from '../model/errors.ts';
 import { KEY_STORING_ROLES } from '../model/topology.ts';
+import { threadForProxy } from './choose-thread.ts';
 import type { Cluster } from './cluster.ts';
 import { OtherServer } from './kinds/other/server.ts';
 import { knownServersOf } from './known-servers.ts';
 import type { ProxiedServer } from './links/proxy/protocol.ts';
 import { type ProxyOptions, QueryProxy } from './links/proxy/proxy.ts';
-import { threadForProxy } from './proxy-threads.ts';
 import type { ClusterPlan } from './runtime/plan.ts';
 import { ignoresHandshakes } from './tls-trouble.ts';
 

@@ -12,6 +12,7 @@ import type { BypassError, RedlockChaosError } from '../model/errors.ts';
 import { checksData } from '../model/service.ts';
 import type { Millis, Origin } from '../model/time.ts';
 import type { LockServers } from '../model/topology.ts';
+import { startFirstThread } from '../servers/choose-thread.ts';
 import type { Cluster } from '../servers/cluster.ts';
 import { withDataServer } from '../servers/data-server.ts';
 import type { CommandSupport } from '../servers/kinds/redis/command-support.ts';
@@ -19,7 +20,6 @@ import { mayEvictKeys } from '../servers/kinds/redis/eviction.ts';
 import { refusingServerOf } from '../servers/kinds/redis/refusal-words.ts';
 import type { ProxyOptions, QueryProxy } from '../servers/links/proxy/proxy.ts';
 import { openProxy } from '../servers/open-proxy.ts';
-import { threadForProxy } from '../servers/proxy-threads.ts';
 import type { ClusterPlan } from '../servers/runtime/plan.ts';
 import type { Runtime } from '../servers/runtime/runtime.ts';
 import { startCluster } from '../servers/start-cluster.ts';
@@ -262,7 +262,7 @@ export class Testbed implements AsyncDisposable {
     let dockerGuard: DockerGuard | undefined;
     try {
       // The proxy's thread and the contenders load their code while the servers start.
-      threadForProxy();
+      startFirstThread();
       guard =
         program &&
         (await RunGuard.open({

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { threadWithRoom } from './proxy-threads.ts';
+import { threadWithRoom } from './choose-thread.ts';
 
 it.each([
   ['starts the first thread', [], undefined],

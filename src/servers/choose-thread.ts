@@ -18,7 +18,8 @@ class ProxyThread {
   readonly worker = new Worker(programOf('src/servers/proxy-thread'));
   /** The error with which it has ended. */
   crash: unknown;
-  #load = 0;
+  /** The share of its time in which it had work, at the last measurement. */
+  load = 0;
   #measuredUntil: EventLoopUtilization | undefined;
 
   constructor() {
@@ -28,15 +29,14 @@ class ProxyThread {
     });
   }
 
-  get load(): number {
+  measureLoad(): void {
     const { eventLoopUtilization } = this.worker.performance;
     const total = eventLoopUtilization();
     const recent = this.#measuredUntil ? eventLoopUtilization(total, this.#measuredUntil) : total;
     if (recent.active + recent.idle >= SHORTEST_MEASUREMENT) {
       this.#measuredUntil = total;
-      this.#load = recent.utilization;
+      this.load = recent.utilization;
     }
-    return this.#load;
   }
 }
 
@@ -52,9 +52,15 @@ export const threadWithRoom = <Thread extends Pick<ProxyThread, 'load'>>(
 
 let threads: ProxyThread[] = [];
 
+/** Lets the first thread load its code before a run needs it. */
+export const startFirstThread = (): void => {
+  if (threads.length === 0) threads.push(new ProxyThread());
+};
+
 /** Starts a thread if none has room. No thread keeps the process alive. */
 export const threadForProxy = (): ProxyThread => {
   threads = threads.filter(({ crash }) => crash === undefined);
+  for (const one of threads) one.measureLoad();
   const thread = threadWithRoom(threads) ?? new ProxyThread();
   if (!threads.includes(thread)) threads.push(thread);
   return thread;
