@@ -229,8 +229,8 @@ const learnData = async (
   const began = nanosToMillis(context.clock.now());
   let firstStart: StartCost | undefined;
   const working = (): WorkingService => {
-    const { time: startTime = 0, processorTime = 0 } = firstStart ?? {};
-    const startCost = { time: context.pool.setupDump.laterStartAfter(startTime), processorTime };
+    const { time: startTime = 0, busyTime = 0 } = firstStart ?? {};
+    const startCost = { time: context.pool.setupDump.laterStartAfter(startTime), busyTime };
     return { service, deployment, startTime, startCost, recordings };
   };
   const startRun = (requestIndex: number): Promise<LiveRun> =>
@@ -241,8 +241,8 @@ const learnData = async (
       ...common,
       onDoing: statusLine.doing,
       say: context.say,
-      onReady(processorTime) {
-        firstStart ??= { time: nanosToMillis(context.clock.now()) - began, processorTime };
+      onReady(busyTime) {
+        firstStart ??= { time: nanosToMillis(context.clock.now()) - began, busyTime };
       },
       onSlowLearning: () => hooks.onSlowLearning?.(working()),
       onLearning(requestCount) {

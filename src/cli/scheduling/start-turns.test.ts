@@ -6,7 +6,7 @@ const sleep = (time: number) => new Promise((resolve) => setTimeout(resolve, tim
 beforeEach(() => vi.useFakeTimers());
 afterEach(() => vi.useRealTimers());
 
-const COSTLY = { time: 8_000, processorTime: 12_000 };
+const COSTLY = { time: 8_000, busyTime: 12_000 };
 
 /** Each start takes ten seconds, and keeps this many of two processors busy. */
 const start = async (purposes: readonly Purpose[], cost: StartCost, processors = 2) => {
@@ -30,10 +30,10 @@ const start = async (purposes: readonly Purpose[], cost: StartCost, processors =
 };
 
 it.each([
-  ['are cheap', { time: 5_000, processorTime: 500 }, 2, 4],
+  ['are cheap', { time: 5_000, busyTime: 500 }, 2, 4],
   ['need both processors', COSTLY, 2, 1],
   ['need one processor', COSTLY, 1, 2],
-  ['are slow, but only sleep', { time: 20_000, processorTime: 500 }, 0, 4],
+  ['are slow, but only sleep', { time: 20_000, busyTime: 500 }, 0, 4],
 ])('runs as many starts at once as fit if they %s', async (_, cost, processors, count) => {
   expect((await start(Array(4).fill('rest'), cost, processors)).mostAtOnce).toBe(count);
 });
@@ -59,7 +59,7 @@ it.each([
 
 it('goes by the first start, since later ones share the machine', () => {
   const turns = new StartTurns(new AbortController().signal);
-  turns.measured({ time: 1_000, processorTime: 500 });
+  turns.measured({ time: 1_000, busyTime: 500 });
   turns.measured(COSTLY);
   expect(turns.areCostly).toBe(false);
 });

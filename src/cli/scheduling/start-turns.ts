@@ -13,7 +13,7 @@ import { idleProcessorsDuring } from './machine-load.ts';
 const PURPOSES = ['lost-lock', 'telling', 'long-wait', 'rest'] as const;
 export type Purpose = (typeof PURPOSES)[number];
 
-/** The processor time of all instances and their servers. A small service needs about a tenth of this. */
+/** A small service is busy for about a tenth of this. */
 const COSTLY_START: Millis = 4_000;
 /** The runs that are planned at the same moment have all asked for their turns after this time. */
 const LOOK: Millis = 300;
@@ -25,7 +25,8 @@ const ROOM_FOR_A_START = 0.7;
 /** What a start has cost, without a setup that later starts leave out. */
 export interface StartCost {
   readonly time: Millis;
-  readonly processorTime: Millis;
+  /** The processor time of all instances, plus the time that their queries have taken. */
+  readonly busyTime: Millis;
 }
 
 interface Waiter {
@@ -65,9 +66,9 @@ export class StartTurns {
   }
 
   /** Only the first start says whether they are costly, since it has had the machine to itself. */
-  measured({ time, processorTime }: StartCost): void {
+  measured({ time, busyTime }: StartCost): void {
     this.#patience = time;
-    this.#areCostly ??= time >= SLOW_START || processorTime >= COSTLY_START;
+    this.#areCostly ??= time >= SLOW_START || busyTime >= COSTLY_START;
   }
 
   /**

@@ -62,7 +62,7 @@ const testWith = async (fakes: FakeRuns, flags: Flags = {}, calls = PROFILE) => 
     firstRun,
     readyAt: 0,
     startTime: 0,
-    startCost: { time: 0, processorTime: 0 },
+    startCost: { time: 0, busyTime: 0 },
     runner: {} as StoryRunner,
     deployment: { mode: 'local' },
     warnings: new Set(),

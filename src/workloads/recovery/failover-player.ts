@@ -290,9 +290,9 @@ export class FailoverPlayer implements AsyncDisposable {
       attempt.handle = handle;
     };
     const began = host.now();
-    const onReady = (processorTime: Millis): void => {
+    const onReady = (busyTime: Millis): void => {
       const time = pool.setupDump.laterStartAfter(host.now() - began);
-      startTurns.measured({ time, processorTime });
+      startTurns.measured({ time, busyTime });
       // Any other start would delay the demotions, so the last of those keeps its turn until its fault.
       if (!planned.isTelling || startTurns.isAwaitedFor('telling')) turn[Symbol.dispose]();
     };

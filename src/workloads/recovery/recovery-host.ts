@@ -60,7 +60,7 @@ export interface RecoveryHost {
   /** Lets the costly starts of the whole test take turns. */
   readonly startTurns: {
     readonly areCostly: boolean | undefined;
-    measured(cost: { readonly time: Millis; readonly processorTime: Millis }): void;
+    measured(cost: { readonly time: Millis; readonly busyTime: Millis }): void;
     isAwaitedFor(purpose: StartPurpose): boolean;
     take(purpose: StartPurpose, isOptional?: () => boolean): Promise<Disposable>;
   };

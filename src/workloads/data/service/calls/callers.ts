@@ -145,10 +145,10 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
   });
 
 /**
- * A callback for the moment when all instances are ready. It gets the processor time that they and
- * their servers have used for the start, which decides whether later starts must take turns.
+ * A callback for the moment when all instances are ready. It gets their processor time, plus the
+ * time that their queries have taken. That decides whether later starts must take turns.
  */
-export type OnReady = (processorTime: Millis) => void;
+export type OnReady = (busyTime: Millis) => void;
 
 /** An application that checks its schema at each start may cost its database more than itself. */
 const timeInServer = ({ at, reply, listens, traits, omitted = 0 }: Exchange): Millis =>
