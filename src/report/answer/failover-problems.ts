@@ -161,7 +161,7 @@ const wordsOf = (alike: SomeHarms, server: string, facts: RecoveryFacts | undefi
     case 'chain':
       return {
         id,
-        title: 'A failover went wrong only after other failovers of the same processes',
+        title: 'A failover went wrong once, but not in its repeat on fresh processes',
         effects: [`${inChain?.text}${inChain?.folder ? ` (see ${inChain.folder})` : ''}.`],
       };
     case 'so-far':

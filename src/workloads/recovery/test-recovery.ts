@@ -214,7 +214,11 @@ export class RecoveryTest implements AsyncDisposable {
       playAlone: (failover) => chains.repeatAlone(failover),
       playStandIn(standIn) {
         host.record.addFailover(standIn.id);
-        chains.playAlone(counted(standIn));
+        const added = counted(standIn);
+        host.say(
+          `That freeze gave no answer, so the test also tries what happens if ${added.inWords}.`,
+        );
+        chains.playAlone(added);
       },
       signal: this.#signal,
     });
@@ -239,7 +243,7 @@ export class RecoveryTest implements AsyncDisposable {
       play: (chain) => player.play(chain),
       onFirstStart: (took) => {
         // A program without a stream of requests has not been measured yet.
-        startTurns.measured({ time: took, processorTime: 0 });
+        startTurns.measured({ time: took, busyTime: 0 });
         if (startTime === undefined) this.#forecast({ took, began: now() }, failovers);
       },
       now,

@@ -73,7 +73,9 @@ const stageOf = (
   },
   async whileCuring(cure, isNeedless) {
     stream.resume();
-    return (await cure()) && counter.settle(isNeedless);
+    if (!(await cure())) return false;
+    bed.showStep('waiting for the work that is left over');
+    return counter.settle(isNeedless);
   },
   askToWork: (instance, isAsked) => stream.askToWork(instance, isAsked),
   whileAtRest: (kill) => counter.whileAtRest(kill),
