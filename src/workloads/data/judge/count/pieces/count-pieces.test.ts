@@ -276,7 +276,11 @@ it.each([2, 5])('expects of %i requests with one table only what each of them le
   const added = requests
     .flatMap((_, at) => Array<string>(CALM).fill(at === 0 ? 'created' : 'paid'))
     .map((event, at) => ({ id: `${at + 1}`, event, state: 'sent' }));
-  const changes = [{ table: 'events', key: ['id'], references: {}, added, removed: [] }];
+  const mails = added.map(({ id }) => ({ id, event_id: id }));
+  const changes = [
+    { table: 'events', references: {}, added },
+    { table: 'mails', references: { event_id: 'events' }, added: mails },
+  ].map((table) => ({ ...table, key: ['id'], removed: [] }));
   const rows = { id: 'events', name: 'rows', kind: 'rows', table: 'events', step: 1 } as const;
   const [ledger] = ledgersOf({
     tables: new RowLog().see(changes, { began: 1, ended: 2 }),
@@ -289,5 +293,7 @@ it.each([2, 5])('expects of %i requests with one table only what each of them le
     'events.event set',
     'events.state set',
     'events.state = sent',
+    'mails',
+    'mails.event_id set',
   ]);
 });

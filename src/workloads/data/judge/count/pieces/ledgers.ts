@@ -44,11 +44,11 @@ export interface LedgerSource {
 const rowGaugeIn = ({ gauges }: LedgerSource, { table }: NewRows): Gauge | undefined =>
   gauges.find((gauge) => gauge.kind === 'rows' && gauge.table === table);
 
-/** A linked table belongs to the ledger only if the same requests fill it. */
+/** @param own the gauge of the linked table, which is missing if its rows have come late */
 const fits = (link: Link, own: Gauge | undefined, { requests }: Gauge): boolean =>
   own
     ? own.requests.join() === requests.join() && (!link.isLoose || own.step === link.step)
-    : requests.length === 1 && !link.isLoose;
+    : !link.isLoose;
 
 /**
  * Two sequences that agree by chance may be some steps apart. The last pieces before the stream then
