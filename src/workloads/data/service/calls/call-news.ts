@@ -53,10 +53,13 @@ export class CallNews {
   ): Promise<boolean> {
     for (const began = this.#clock.now(); ;) {
       const announcements = this.#announcements;
+      const lookedAt = this.#clock.now();
       if (await isMet()) return true;
       const waited = nanosToMillis(this.#clock.now() - began);
       if (waited > limit) return false;
-      const rest = Math.max(interval, Math.min(SLACK * waited, MOST_SLACK_IN_INTERVALS * interval));
+      // A slow look, as at a large database, is followed by a longer rest.
+      const slack = Math.max(SLACK * waited, nanosToMillis(this.#clock.now() - lookedAt));
+      const rest = Math.max(interval, Math.min(slack, MOST_SLACK_IN_INTERVALS * interval));
       const hasNews = announcements !== this.#announcements || this.#signal.aborted;
       if (!hasNews) await this.#sleep(Math.min(rest, limit - waited));
       this.#signal.throwIfAborted();
