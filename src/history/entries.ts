@@ -52,6 +52,11 @@ export interface Entry {
   readonly from: Nanos;
   /** When it or its watch ended. `NEVER` while it exists. */
   to: Nanos;
+  /**
+   * Set if the watch of a shared store broke off. Its server may have fallen behind the others before,
+   * so the entry was certainly there only until the last change that it reported.
+   */
+  seenUntil?: Nanos;
 }
 
 /** The server name for the one store that a consensus cluster, such as etcd, shares. */
@@ -185,6 +190,7 @@ export class Entries {
   /** By `identityOf`: the entries that were open when their watch ended. */
   readonly #openAtWatchEnd = new Map<string, Entry>();
   #lastProxyLine = { seq: 0, at: 0 };
+  #lastChangeAt: Nanos = 0;
 
   constructor({ begin, subject }: RunDescription, traffic: Traffic, pauses: Pauses) {
     const { nodes, keys, otherKeys = [], contract, startedAt } = begin;
@@ -285,6 +291,7 @@ export class Entries {
   }
 
   #watched({ node = STORE, state, at }: EventOf<'watch'>): void {
+    if (node === STORE) for (const entry of this.open) entry.seenUntil = this.#lastChangeAt;
     this.#endWatches(at, [node]);
     if (state === 'off') return;
     this.#watches.getOrInsert(node, []).push({ from: at, to: NEVER });
@@ -314,6 +321,7 @@ export class Entries {
     // recording, and for a recent pause of the proxy itself.
     const earliestAt =
       exchange?.at ?? at - RECORDING_LAG - this.#pauses.longest(PROXY, at - 2 * RECORDING_LAG, at);
+    this.#lastChangeAt = earliestAt;
     const open: OpenEntries = keys.get(key) ?? new Map();
     // If all holders write the same value, a watch reports a write over another holder's key as a
     // renewal. It is really a takeover.

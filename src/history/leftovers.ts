@@ -61,8 +61,7 @@ export const leftoversIn = (run: RunState): Leftover[] => {
     const suspects = entry.owner === undefined && dead.length > 0 ? dead : turns;
     const from = suspects.reduce((latest, turn) => Math.max(latest, endOf(turn)), createdAt);
     const to = Math.min(
-      entry.ended?.earliestAt ?? entry.to,
-
+      entry.ended?.earliestAt ?? entry.seenUntil ?? entry.to,
       expiryOf(entry),
       storedEndOf(entry) ?? NEVER,
     );
