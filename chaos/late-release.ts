@@ -98,6 +98,12 @@ const freed = violates(
   ['mutual-exclusion', 'release'],
 );
 
+const resent = violates(
+  'mutual-exclusion:chained',
+  "the repeated release frees the second holder's lock, and a third instance enters",
+  ['mutual-exclusion', 'release'],
+);
+
 export default [
   defineScenario({
     name: 'late-release',
@@ -142,7 +148,7 @@ export default [
     broken: [
       { lock: 'single-plain-del', expect: freed },
       { lock: 'redlock-plain-del', expect: freed },
-      { lock: 'zookeeper-plain-delete', expect: freed },
+      { lock: 'zookeeper-plain-delete', expect: resent },
       { lock: 'consul-plain-delete', expect: freed },
     ],
   }),

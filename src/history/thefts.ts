@@ -255,6 +255,10 @@ export const theftsIn = (run: Timeline): Theft[] =>
     ].flatMap((change) => theftBy(change, entry, run)),
   );
 
+/** A watch may report the entry only after its owner has had the reply. */
+const latestCreationOf = ({ from, created }: Entry): Nanos =>
+  Math.min(from, created.exchange?.reply?.at ?? from);
+
 interface WithThefts {
   readonly thefts: readonly Theft[];
 }
@@ -266,7 +270,7 @@ interface WithThefts {
 export const directThefts = ({ thefts }: WithThefts): Theft[] =>
   thefts.filter(
     ({ entry, change: { exchange, earliestAt } }) =>
-      earliestAt >= entry.from &&
+      earliestAt >= latestCreationOf(entry) &&
       (exchange ? isFor('release', exchange) || isFor('renew', exchange) : true),
   );
 
