@@ -39,7 +39,9 @@ const requestsInWords = ({ breach, title, fault, pairs: all }: JoinedFinding): s
   const cause = breach.title?.replace(/^.*?: /, '').toLowerCase() ?? '';
   const titleAddsNothing =
     title.toLowerCase().includes(cause) || cause.endsWith(title.toLowerCase());
-  const condition = fault === LOST_WRITE ? ', if the replica lags' : '';
+  const marked = breach.proof.find(({ decides }) => decides === 'write');
+  const lag = marked ? `, if the replica misses ${marked.text}` : ', if the replica lags';
+  const condition = fault === LOST_WRITE ? lag : '';
   const label = isOfOne ? `Request: ${first}${condition}` : `Requests: ${first}`;
   const requests = first && titleAddsNothing ? label : breach.title;
   const more = others.length > 0 ? ` It also shows in: ${shown.join('; ')}.` : '';
