@@ -5,7 +5,7 @@
 
 import type { SentRequest } from '../../play/stream/request-stream.ts';
 import { account, evenPart } from '../account/account.ts';
-import type { Gauge } from './gauges.ts';
+import { type Gauge, identityOf } from './gauges.ts';
 import { type Counted, totalOf } from './measures.ts';
 import { countPieces } from './pieces/count-pieces.ts';
 import { ledgersOf } from './pieces/ledgers.ts';
@@ -81,7 +81,8 @@ export const countWork = (
   });
   const tied = ledgers.flatMap((ledger) => ledger.gauges);
   const untied = gauges.filter(
-    (gauge) => isPlausible(gauge) && !tied.some(({ table }) => table === gauge.table),
+    (gauge) =>
+      !gauge.isShare && isPlausible(gauge) && !tied.some(({ table }) => table === gauge.table),
   );
   const work = workAmong([...tied, ...untied]);
   const firstRowsOf = ({ requests }: Gauge): number | undefined =>
@@ -91,5 +92,6 @@ export const countWork = (
     ...ledgers.flatMap((ledger) => countPieces(ledger, { ...reading, work })),
     ...untied.map((gauge) => totalCountOf(gauge, reading, firstRowsOf(gauge))),
   ];
-  return { reading, all, work: all.filter(({ id }) => work.some((gauge) => gauge.id === id)) };
+  const ofWork = new Set(work.map(identityOf));
+  return { reading, all, work: all.filter((gauge) => ofWork.has(identityOf(gauge))) };
 };

@@ -30,13 +30,20 @@ export interface Gauge extends Omit<Quantity, 'amount'> {
    * the amount that they have added since.
    */
   readonly origin?: number | undefined;
+  /** It counts only the rows that are linked to its requests. Others may fill that table too. */
+  readonly isShare?: true;
 }
+
+/** Each request may have its own share of one quantity. */
+export const identityOf = ({ id, requests }: Gauge): string => JSON.stringify([id, requests]);
 
 const isNear = (one: number, other: number): boolean =>
   Math.abs(one - other) <= TOLERANCE * Math.max(1, Math.abs(other));
 
-export const fitsBatch = ({ id, step, requests }: Gauge, batch: Batch): boolean => {
-  const expected = requests.includes(batch.request) ? step * batch.accepted : 0;
+export const fitsBatch = ({ id, step, requests, isShare }: Gauge, batch: Batch): boolean => {
+  const isOwn = requests.includes(batch.request);
+  if (isShare && !isOwn) return true;
+  const expected = isOwn ? step * batch.accepted : 0;
   return isNear(movedBetween(id, batch.before, batch.after), expected);
 };
 

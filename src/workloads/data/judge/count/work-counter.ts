@@ -24,6 +24,7 @@ import {
   type Gauge,
   gaugesIn,
   hasGoneBack,
+  identityOf,
   lateGaugesIn,
   rowGaugeOf,
 } from './gauges.ts';
@@ -62,7 +63,7 @@ export class WorkCounter {
   readonly #data: DataWatch;
   /** All gauges, including the ones that do not measure work, such as a queue's statistics. */
   #gauges: readonly Gauge[] = [];
-  /** The ids of the gauges that have failed an experiment. They stay out of later counts too. */
+  /** The gauges that have failed an experiment. They stay out of later counts too. */
   readonly #refuted = new Set<string>();
   /** The tables of `--count`. */
   #named: readonly string[] | undefined;
@@ -85,6 +86,8 @@ export class WorkCounter {
   readonly #leaveUncounted = (error: unknown): undefined => {
     this.#whyUncounted ??= whyUnreadable(error);
   };
+
+  readonly #holds = (gauge: Gauge): boolean => !this.#refuted.has(identityOf(gauge));
 
   /** Reads the data once. If that precedes the first request, late work is counted exactly. */
   async watch(): Promise<void> {
@@ -224,12 +227,11 @@ export class WorkCounter {
     const { quantities: after, tables, looks } = data;
     const now = this.#bed.wallClock();
     const unwritingOf = (names: readonly string[]) => unwritingAmong(this.#bed, names);
-    const holds = ({ id }: Gauge): boolean => !this.#refuted.has(id);
     return countWork(
-      [...this.#gauges, ...this.#lateGauges(after, requests, confirmedCount).filter(holds)],
+      [...this.#gauges, ...this.#lateGauges(after, requests, confirmedCount).filter(this.#holds)],
       { requests, before: this.#before, after, tables, looks, now, unwritingOf },
       {
-        workAmong: (gauges) => this.#workAmong(gauges.filter(holds)),
+        workAmong: (gauges) => this.#workAmong(gauges.filter(this.#holds)),
         isNamed: this.#named !== undefined,
       },
     );
@@ -262,11 +264,10 @@ export class WorkCounter {
     for (const request of new Set(suspects.flatMap(({ requests }) => requests))) {
       const sent = await this.#sendBatch(request, 2, await this.#data.read());
       const batch = await this.#awaitWorkOf(sent, suspects);
-      for (const gauge of suspects) if (!fitsBatch(gauge, batch)) this.#refuted.add(gauge.id);
+      for (const gauge of suspects)
+        if (!fitsBatch(gauge, batch)) this.#refuted.add(identityOf(gauge));
     }
-    await this.#refuteCleanedUp(
-      suspects.filter((one) => !this.#refuted.has(one.id) && one.missing > 0),
-    );
+    await this.#refuteCleanedUp(suspects.filter((one) => this.#holds(one) && one.missing > 0));
   }
 
   /** A scheduled job may remove what the requests add, as it does with expired reservations. */
@@ -275,8 +276,9 @@ export class WorkCounter {
     const before = await this.#data.read();
     const areAllCleanedUp = async (): Promise<boolean> => {
       const after = await this.#data.read();
-      for (const gauge of short) if (hasGoneBack(gauge, before, after)) this.#refuted.add(gauge.id);
-      return short.every(({ id }) => this.#refuted.has(id));
+      for (const gauge of short)
+        if (hasGoneBack(gauge, before, after)) this.#refuted.add(identityOf(gauge));
+      return !short.some(this.#holds);
     };
     await this.#bed.until(areAllCleanedUp, CLEAN_UP_LIMIT, LOOK_INTERVAL);
   }
@@ -284,11 +286,10 @@ export class WorkCounter {
   /** The user vouches for the tables of `--count`, so those get no experiment. */
   async #withoutRefuted(count: Count): Promise<Count> {
     if (!this.#named) await this.#refuteGauges(count).catch(whyUnreadable);
-    const holds = ({ id }: Gauge): boolean => !this.#refuted.has(id);
-    const all = count.all.filter(holds);
+    const all = count.all.filter(this.#holds);
     // In the next failover on these servers, a late gauge is known from the start.
     this.#gauges = all.map((gauge) => ({ ...gauge, origin: undefined }));
-    return { reading: count.reading, all, work: count.work.filter(holds) };
+    return { reading: count.reading, all, work: count.work.filter(this.#holds) };
   }
 
   /** Rows may be stored late by any application, as by one that keeps a failed write in memory. */

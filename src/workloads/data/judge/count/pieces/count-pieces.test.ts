@@ -297,3 +297,32 @@ it.each([2, 5])('expects of %i requests with one table only what each of them le
     'mails.event_id set',
   ]);
 });
+
+it('gives each request its share of a table that they fill unevenly', () => {
+  const kinds = { orders: 2, payments: 3 };
+  const rowsOf = (table: string) =>
+    Array.from({ length: CALM }, (_, at) => ({ id: `${at + 1}`, ref: `${table}-ref-${at}` }));
+  const events = Object.entries(kinds)
+    .flatMap(([table, count]) => rowsOf(table).flatMap((row) => Array<TableRow>(count).fill(row)))
+    .map((row, at) => ({ ...row, id: `${at + 1}` }));
+  const changes = Object.keys(kinds)
+    .map((table) => ({ table, added: rowsOf(table) as TableRow[] }))
+    .concat({ table: 'events', added: events })
+    .map((table) => ({ ...table, key: ['id'], references: {}, removed: [] }));
+  const gauges = Object.keys(kinds).map(
+    (table): Gauge => ({ id: table, name: table, kind: 'rows', table, step: 1, requests: [table] }),
+  );
+  const tables = new RowLog().see(changes, { began: 1, ended: 2 });
+  const sharesWith = (known: Gauge[]) =>
+    ledgersOf({ tables, gauges: known, earlierOf: () => CALM, now: NOW })
+      .flatMap((ledger) => ledger.gauges)
+      .filter(({ id }) => id === 'events');
+
+  const shares = sharesWith(gauges);
+  expect(shares).toMatchObject([
+    { requests: ['orders'], step: 2, isShare: true },
+    { requests: ['payments'], step: 3, isShare: true },
+  ]);
+  // The next failover of a chain begins with the gauges of this one.
+  expect(sharesWith([...gauges, ...shares])).toEqual(shares);
+});

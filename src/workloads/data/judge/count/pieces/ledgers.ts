@@ -42,7 +42,7 @@ export interface LedgerSource {
 }
 
 const rowGaugeIn = ({ gauges }: LedgerSource, { table }: NewRows): Gauge | undefined =>
-  gauges.find((gauge) => gauge.kind === 'rows' && gauge.table === table);
+  gauges.find((gauge) => gauge.kind === 'rows' && gauge.table === table && !gauge.isShare);
 
 /** @param own the gauge of the linked table, which is missing if its rows have come late */
 const fits = (link: Link, own: Gauge | undefined, { requests }: Gauge): boolean =>
@@ -67,6 +67,25 @@ const usualForEachRequest = (amounts: readonly number[]): number => {
   return others.length === 0 ? step : 0;
 };
 
+const usualGaugesOf = (
+  sample: readonly Quantities[],
+  first: Gauge,
+  source: LedgerSource,
+): Gauge[] =>
+  [...new Map(sample.flatMap((quantities) => [...quantities]))].flatMap(
+    ([id, { amount: _, ...quantity }]) => {
+      const step = usualForEachRequest(sample.map((quantities) => quantities.get(id)?.amount ?? 0));
+      if (quantity.kind === 'sum' || step === 0) return [];
+      const isPrompt = source.gauges.some((known) => known.id === id && known.isPrompt);
+      return [{ ...quantity, id, step, requests: first.requests, isPrompt }];
+    },
+  );
+
+/** Without a gauge, nothing says that only these requests fill the table. Later ledgers may link it too. */
+const mayBeShared = (table: NewRows, first: Gauge, source: LedgerSource): boolean =>
+  !rowGaugeIn(source, table) &&
+  source.gauges.some(({ requests }) => requests.some((one) => !first.requests.includes(one)));
+
 const ledgerOf = (
   table: NewRows,
   first: Gauge,
@@ -80,20 +99,25 @@ const ledgerOf = (
   const sample = pieces.slice(0, sampleSize);
   const members = [table];
   const loose = new Set<string>();
+  const linkTo = (other: NewRows, known: NewRows): Link | undefined => {
+    const links = linksBetween(sample, known, other, source.now).filter(
+      (link) =>
+        fits(link, rowGaugeIn(source, other), first) && !isShifted(link, sample, other, source),
+    );
+    return links.find(({ isLoose }) => !isLoose) ?? links[0];
+  };
   for (const known of members) {
-    for (const other of unsorted) {
-      const links = linksBetween(sample, known, other, source.now).filter(
-        (link) =>
-          fits(link, rowGaugeIn(source, other), first) && !isShifted(link, sample, other, source),
-      );
-      const link = links.find(({ isLoose }) => !isLoose) ?? links[0];
+    for (const other of unsorted.difference(new Set(members))) {
+      const link = linkTo(other, known);
       if (!link) continue;
       for (const piece of pieces) piece.set(other.table, link.rowsOf(piece));
       if (link.isLoose || loose.has(known.table)) loose.add(other.table);
-      unsorted.delete(other);
       members.push(other);
     }
   }
+  const own = members.filter((member) => !mayBeShared(member, first, source));
+  const shared = new Set(members.flatMap((member) => (own.includes(member) ? [] : member.table)));
+  for (const member of own) unsorted.delete(member);
 
   const entries = pieces.map((piece, index) => {
     const changes = members.map((one) => ({
@@ -105,13 +129,8 @@ const ledgerOf = (
     return { piece, quantities, seenAt: rows[index]?.seenAt as Nanos };
   });
   const usual = entries.slice(0, sample.length).map(({ quantities }) => quantities);
-  const gauges = [...new Map(usual.flatMap((quantities) => [...quantities]))].flatMap(
-    ([id, { amount: _, ...quantity }]): Gauge[] => {
-      const step = usualForEachRequest(usual.map((quantities) => quantities.get(id)?.amount ?? 0));
-      if (quantity.kind === 'sum' || step === 0) return [];
-      const isPrompt = source.gauges.some((known) => known.id === id && known.isPrompt);
-      return [{ ...quantity, id, step, requests: first.requests, isPrompt }];
-    },
+  const gauges = usualGaugesOf(usual, first, source).map(
+    (gauge): Gauge => (shared.has(gauge.table ?? '') ? { ...gauge, isShare: true } : gauge),
   );
   return { first, gauges, loose, sample, entries: entries.slice(sample.length) };
 };
