@@ -226,6 +226,19 @@ describe('a holder that extends', () => {
     expect(await stay('leave')).toEqual([30, 1]);
   });
 
+  it('leaves then even if the test keeps it inside', async () => {
+    const workload = {
+      ...WORKLOAD,
+      hold: [0, 0],
+      extend: { every: 30, onRefusal: 'leave' },
+    } as const;
+    const actor = stage.actor('c1', { workload, lock: refusing(stage.lock) });
+    actor.gates.close('exit');
+    void actor.live();
+    await stage.wait(35);
+    expect(stage.history.find(({ type }) => type === 'exit')?.at).toBe(30e6);
+  });
+
   it('works on where it does not care', async () => {
     expect(await stay('stay')).toEqual([100, 3]);
   });

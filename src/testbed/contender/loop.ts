@@ -256,7 +256,7 @@ export class Loop {
     // The read and the write count towards the hold time, so the wait between them is shorter by
     // that much.
     const writeTime = Math.min(nanosToMillis(readEnded - readStarted), LONGEST_WRITE);
-    await this.#waitInside(grant, nanosToMillis(readEnded - grant.since) + writeTime, stay);
+    await this.#waitInside(nanosToMillis(readEnded - grant.since) + writeTime, stay);
     earlyEnd[Symbol.dispose]();
 
     const mayWrite = await hold.mayWrite().finally(whenUnpaused);
@@ -276,11 +276,11 @@ export class Loop {
    * Waits for the rest of the hold time, and then at the exit gate, unless `stay` aborts first.
    * Then it aborts `stay`, which ends the extensions of the lease.
    */
-  async #waitInside({ holder }: GrantedLock, spent: Millis, stay: AbortController): Promise<void> {
+  async #waitInside(spent: Millis, stay: AbortController): Promise<void> {
     const { gates, behaviour, random } = this.#options;
     const holdTime = draw(random, this.#isRecovering ? behaviour.recoveryHold : behaviour.hold);
     await this.#pause(Math.max(0, holdTime - spent), stay.signal);
-    if (!stay.signal.aborted) await gates.pass('exit', holder?.leaveSignal);
+    if (!stay.signal.aborted) await gates.pass('exit', stay.signal);
     stay.abort();
   }
 
