@@ -13,7 +13,6 @@ import { UsageError } from '../../../model/errors.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { encodeLease, fixedAt, type Lease } from '../../../model/lease.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
-import { RECORDING_LAG } from '../../../model/tolerances.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import { reportedTraits, type StatedTraits, UNGATED_HOLD } from './first-instance.ts';
@@ -21,11 +20,12 @@ import { keepsLockInWords } from './lease-experiments.ts';
 import { didNotWait, endHold, HANDOVER_LIMIT, handTo, holdAgain, keepsRivalOut } from './moves.ts';
 import {
   changedKeys,
+  changesUntil,
   hasExpired,
   keyOfLock,
   lastRemoval,
+  leaseOfFirstInstance,
   noKeyFound,
-  observedLeaseOf,
   RELEASE_LIMIT,
   releasedKeys,
   removedKeys,
@@ -104,7 +104,7 @@ export const inspectFirstHold = async (
   // Only its removal at the release tells the lock's row from other data.
   if (areRecords && (candidates.length === 0 || mayKeepKey(reported))) return UNSEEN;
   if (candidates.length === 0) return explainMissingKey(bed, name, on, reported, acquireTime);
-  bed.startSecondInstance(leaseOfSecondInstance(on, printedName, heldKeys, ttl));
+  bed.startSecondInstance(await leaseOfSecondInstance(bed, on, printedName, heldKeys, ttl));
   await endHold(bed, name, printedName);
 
   let released = mayKeepKey(reported) ? candidates : await awaitRelease(bed, printedName, heldKeys);
@@ -124,7 +124,7 @@ export const inspectFirstHold = async (
   }
   // The lock is not granted again before the next period.
   await checkSecondInstanceAsks(bed, name, printedName);
-  return afterOneHold({ ...reported, key }, observedLeaseOf([held], key));
+  return afterOneHold({ ...reported, key }, await leaseOfFirstInstance(bed, [held], key));
 };
 
 /**
@@ -132,15 +132,12 @@ export const inspectFirstHold = async (
  * share such a key, so it does not show who has the lock.
  */
 const isSharedCount = async (
-  { events, servers }: PreflightBed,
+  bed: PreflightBed,
   key: string,
   enter: EventOf<'enter'>,
 ): Promise<boolean> => {
-  const grant = events.findLast(
-    (event): event is EventOf<'change'> =>
-      event.type === 'change' && event.key === key && event.at <= enter.at + RECORDING_LAG,
-  );
-  return grant?.adds === true && grant.entry === undefined && (await servers.keys()).has(key);
+  const grant = changesUntil(bed, key, enter).at(-1);
+  return grant?.adds === true && grant.entry === undefined && (await bed.servers.keys()).has(key);
 };
 
 /**
@@ -162,7 +159,7 @@ const explainStayingKeys = async (
     // That is a bug for a run to prove, with a lease that is long enough to show it.
     say(keepsLockInWords(name));
     const key = keyOfLock(printedName, held, candidates);
-    const lease = observedLeaseOf([held], key);
+    const lease = await leaseOfFirstInstance(bed, [held], key);
     const longLease = lease.kind === 'requested' ? fixedAt(PREFLIGHT_TTL) : lease;
     return afterOneHold({ ...reported, key, keepsLock: true }, longLease);
   }
@@ -195,7 +192,7 @@ const explainMissingKey = async (
     // A reentrant lock is acquired twice and released once before the instance enters. If that has
     // removed the key, the lock has broken the very promise under test, which a run must judge.
     if (contract?.reentrant && what === 'deleted') {
-      return afterOneHold({ ...reported, key }, observedLeaseOf([], key, bed.events));
+      return afterOneHold({ ...reported, key }, await leaseOfFirstInstance(bed, [], key));
     }
     // The key was the lock only if a second instance can now get in.
     bed.startSecondInstance();
@@ -219,15 +216,15 @@ const explainMissingKey = async (
  * The second instance gets a short lease, so that a renewal shows sooner. Undefined if the lease is
  * fixed or belongs to a session, which leaves it the same as the first instance's.
  */
-const leaseOfSecondInstance = (
+const leaseOfSecondInstance = async (
+  bed: PreflightBed,
   on: TopologyKind,
   printedName: string,
   { held, candidates }: HeldKeys,
   requested: Millis | undefined,
-): Millis | undefined => {
-  const canUseShortLease =
-    observedLeaseOf([held], keyOfLock(printedName, held, candidates)).kind === 'requested' &&
-    !clientsOf(on)?.sessions;
+): Promise<Millis | undefined> => {
+  const lease = await leaseOfFirstInstance(bed, [held], keyOfLock(printedName, held, candidates));
+  const canUseShortLease = lease.kind === 'requested' && !clientsOf(on)?.sessions;
   return canUseShortLease ? shortLeaseOn(on, requested) : undefined;
 };
 

@@ -7,21 +7,14 @@
  * 3. If the kill has freed the lock at once, a holder is stopped, to see whether there is a lease
  *    as well.
  *
- * If the servers show the lease, `isLeaseRenewed` is quicker: it only watches whether the expiry
- * moves.
+ * If the servers show the lease, renewal.ts is quicker: it only watches whether the expiry moves.
  */
 
 import { UsageError } from '../../../model/errors.ts';
-import { FOR_EVER } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { faultsOf, hasTrials, isLongWork } from '../../../model/scenario.ts';
-import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
-import {
-  BUSY_DELAY,
-  CLOCK_ERROR,
-  leastRemaining,
-  REACTION_TIME,
-} from '../../../model/tolerances.ts';
+import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
+import { BUSY_DELAY, leastRemaining, REACTION_TIME } from '../../../model/tolerances.ts';
 import { isExtended } from '../../../run/planning/story-steps.ts';
 import { awaitEntry, handTo, keepsRivalOut, release } from './moves.ts';
 import { contentIn } from './observed-keys.ts';
@@ -31,7 +24,6 @@ import {
   type PreflightOptions,
   SECOND_INSTANCE,
 } from './preflight-bed.ts';
-import type { Keys } from './server-inspector.ts';
 
 /**
  * If the lock does not keep the second instance out, that instance enters within this time, plus
@@ -54,7 +46,7 @@ const LATE_EXPIRY: Millis = 5_000;
  * A lock that ends with its holder's connection is free within this time after the holder has died.
  */
 const CONNECTION_CLOSE_TIME: Millis = 1_500;
-const LOOK_INTERVAL: Millis = 100;
+export const LOOK_INTERVAL: Millis = 100;
 
 /** How a lock ends without its holder. */
 export type LockEnd =
@@ -115,9 +107,9 @@ const leaseBoundsBetween = (
 /**
  * A wait or a renewal may change a lease, so each experiment begins with a new hold of a free lock.
  */
-const freshHold = async (
+export const freshHold = async (
   bed: PreflightBed,
-  { name, limit }: Experiment,
+  { name, limit }: Pick<Experiment, 'name' | 'limit'>,
   instance: string,
 ): Promise<Nanos> => {
   await release(bed, instance);
@@ -252,53 +244,6 @@ const measureWithStoppedHolder = async (
   // A very short lease ends as soon after a kill as after a stop, whatever the connection does.
   const endsWithConnection = lease.maxLease > Math.max(CONNECTION_CLOSE_TIME, 2 * afterKill);
   return { ...lease, renews, endsWithConnection };
-};
-
-interface ShownLease {
-  readonly key: string;
-  /**
-   * The length of the lease, if the key's value stores its end. A renewal then changes that value.
-   */
-  readonly inValue: Millis | undefined;
-  /** The servers round the time that is left down to a multiple of this. */
-  readonly step: Millis;
-  /** How many servers must have the key. */
-  readonly quorum: number;
-}
-
-/**
- * Whether the present holder postpones the end of its lease before that comes. No other instance
- * may be asking for the lock.
- */
-export const isLeaseRenewed = async (
-  bed: PreflightBed,
-  { key, inValue, step, quorum }: ShownLease,
-): Promise<boolean> => {
-  const keysAtStart = await bed.servers.keys();
-  // The key's remaining time on each server. `pttl` is negative if the key never expires.
-  const timesLeft = (keys: Keys): Millis[] =>
-    (keys.get(key) ?? []).map(({ pttl = FOR_EVER }) => pttl).filter((pttl) => pttl >= 0);
-  // Independent servers get a key at different times, so a renewal must move the end beyond
-  // the latest one, and on a quorum of them.
-  const longestTimeLeft = inValue ?? Math.max(...timesLeft(keysAtStart));
-  // No server has the key with a time to live.
-  if (!Number.isFinite(longestTimeLeft)) return false;
-  const end = bed.now + millisToNanos(longestTimeLeft + step) + CLOCK_ERROR;
-  for (const limit = Math.min(end, bed.now + millisToNanos(LONGEST_LEASE)); bed.now < limit;) {
-    await bed.rest(LOOK_INTERVAL, 'its holder to renew its lease');
-    const at = bed.now;
-    const keys = await bed.servers.keys();
-    if (contentIn(keys, key) === undefined) return false;
-    const renewedServers = timesLeft(keys).filter(
-      (time) => time > 0 && at + millisToNanos(time) > end,
-    ).length;
-    const isRenewed =
-      inValue === undefined
-        ? renewedServers >= quorum
-        : contentIn(keys, key) !== contentIn(keysAtStart, key);
-    if (isRenewed) return true;
-  }
-  return false;
 };
 
 export const keepsLockInWords = (name: string): string =>

@@ -9,10 +9,11 @@ import { UsageError } from '../../../model/errors.ts';
 import { type EventOf, FOR_EVER, type HistoryEvent } from '../../../model/event.ts';
 import { AS_REQUESTED, encodeLease, fixedAt, type Lease, NO_LEASE } from '../../../model/lease.ts';
 import { type Millis, millisToNanos } from '../../../model/time.ts';
+import { RECORDING_LAG } from '../../../model/tolerances.ts';
 import { ARRANGEMENTS, type TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import type { LockSession } from '../../../servers/server.ts';
-import type { PreflightBed } from './preflight-bed.ts';
+import { FIRST_INSTANCE, type PreflightBed } from './preflight-bed.ts';
 import type { Keys } from './server-inspector.ts';
 
 /** A release shows on the servers within this time. */
@@ -146,6 +147,34 @@ export const observedLeaseOf = (
   );
   const read = states.map(({ pttl = FOR_EVER, lease = pttl }) => lease);
   return roundedLease(Math.max(...read, ...recorded), asked);
+};
+
+/** The changes of this key up to the start of a hold. The last of them belong to its grant. */
+export const changesUntil = (
+  { events }: PreflightBed,
+  key: string,
+  enter: Pick<HistoryEvent, 'at'>,
+): EventOf<'change'>[] =>
+  events.flatMap((event) =>
+    event.type === 'change' && event.key === key && event.at <= enter.at + RECORDING_LAG
+      ? event
+      : [],
+  );
+
+/**
+ * The lease of the first instance. On a busy machine, a reading comes seconds after the grant, and
+ * alone it would show a lease that is too short.
+ */
+export const leaseOfFirstInstance = async (
+  bed: PreflightBed,
+  readings: readonly Keys[],
+  key: string,
+): Promise<Lease> => {
+  await bed.catchUp();
+  const grants = bed.events
+    .filter(({ type, writer }) => type === 'enter' && writer === FIRST_INSTANCE)
+    .flatMap((enter) => changesUntil(bed, key, enter).findLast(({ ttl }) => ttl) ?? []);
+  return observedLeaseOf(readings, key, grants);
 };
 
 /** A holder that renews its session does so before this share of the session's time is over. */

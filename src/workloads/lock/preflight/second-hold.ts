@@ -19,8 +19,8 @@ import { HANDOVER_LIMIT, holdAgain } from './moves.ts';
 import {
   contentIn,
   expires,
+  leaseOfFirstInstance,
   leaseOfSession,
-  observedLeaseOf,
   RELEASE_LIMIT,
   remainingTtl,
   valueIn,
@@ -64,7 +64,7 @@ export const inspectSecondHold = async (
   const leaseFromValue = leaseStoredIn(keysInSecondHold, key, bed.wall, on, contract);
   const leaseFromServer = session
     ? await leaseOfSession(bed, key, session)
-    : encodeLease(observedLeaseOf([keysInFirstHold, keysInSecondHold], key));
+    : encodeLease(await leaseOfFirstInstance(bed, [keysInFirstHold, keysInSecondHold], key));
   // With `handOver`, the second instance gets the lock after the first. That shows whether a
   // repeated value is the same for all instances, and whether a confined lock stays within its key
   // there too.

@@ -17,12 +17,12 @@ import { nearlyAll, SERVER_DELAY } from '../../../model/tolerances.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { ARRANGEMENTS, hasAbility } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
-import { isLeaseRenewed, LONGEST_LEASE, measureEnd } from './lease-experiments.ts';
+import { freshHold, LONGEST_LEASE, measureEnd } from './lease-experiments.ts';
 import { mayReadValue } from './lease-in-value.ts';
 import { handTo } from './moves.ts';
 import { changedKeys, keyOfLock } from './observed-keys.ts';
 import { type PreflightBed, SECOND_INSTANCE } from './preflight-bed.ts';
-import { renewalTimeIn } from './renewal-time.ts';
+import { isLeaseRenewed, renewalTimeIn } from './renewal.ts';
 import type { Keys } from './server-inspector.ts';
 
 /** `leaseInValue` marks a hidden lease. */
@@ -100,13 +100,18 @@ export const completeLease = async (
   lock: SeenLock,
   shownLease: LeaseTraits,
 ): Promise<LeaseTraits & Pick<LockTraits, 'otherKeys'>> => {
-  const { key, contract, hasSession } = lock;
+  const { name, key, contract, hasSession } = lock;
   const isExclusive = hasOneHolder(contract);
   // A session has already shown its lease and its renewals. Only a lock with several holders goes
   // on, to show its other keys.
   if (hasSession && isExclusive) return shownLease;
   const secondEnteredAt = await handTo(bed, SECOND_INSTANCE, LONGEST_LEASE);
   if (secondEnteredAt === undefined) return shownLease;
+  // It has waited for this hold. node-redlock counts its lease from the start of that wait, and then
+  // renews too early or not at all. A leader is spared a further hold, since it need not release.
+  if (!hasSession && !contract.leader) {
+    await freshHold(bed, { name, limit: LONGEST_LEASE }, SECOND_INSTANCE);
+  }
   const { holderKey, otherKeys } = isExclusive
     ? { holderKey: key, otherKeys: [] }
     : await otherKeysOf(bed, lock);
@@ -125,7 +130,7 @@ const experimentOnLease = async (
   shownLease: LeaseTraits,
   holderKey: string,
 ): Promise<LeaseTraits> => {
-  const { on, contract } = lock;
+  const { name, on, contract } = lock;
   const { leaseInValue } = shownLease;
   const length = fixedLease(shownLease) ?? PREFLIGHT_TTL;
   const isExclusive = hasOneHolder(contract);
@@ -134,9 +139,10 @@ const experimentOnLease = async (
     return isExclusive ? hiddenLeaseOf(bed, lock) : {};
   }
   const renews = await isLeaseRenewed(bed, {
+    name,
     key: holderKey,
-    quorum: await quorumOf(bed, on, holderKey),
     inValue: leaseInValue && length,
+    quorum: await quorumOf(bed, on, holderKey),
     step: clientsOf(on)?.leaseStep ?? 1,
   });
   const renewalTime = renewalTimeIn(bed.events, SECOND_INSTANCE, holderKey);
