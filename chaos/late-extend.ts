@@ -3,7 +3,7 @@
  * holder, and continues as if it had the lock.
  */
 import { defineScenario, type Story, violates } from '../src/index.ts';
-import { B_ASKS } from './story-parts.ts';
+import { B_ASKS, TO_THE_END } from './story-parts.ts';
 
 const story: Story = {
   needs: ['renewal'],
@@ -18,7 +18,7 @@ const story: Story = {
     retry: [10, 30],
     waiting: ['c2'],
     roles: {
-      c1: { hold: [3_500, 3_500], attempts: 1, extend: { every: 400, onRefusal: 'leave' } },
+      c1: { attempts: 1, extend: { every: 400, onRefusal: 'leave' } },
       c2: { hold: [0, 0] },
     },
   },
@@ -26,6 +26,7 @@ const story: Story = {
     {
       name: 'stop',
       when: { on: 'event', type: 'enter', by: 'c1' },
+      detain: TO_THE_END,
       inject: { kind: 'stop-contender', contender: 'c1' },
     },
     B_ASKS,
@@ -35,7 +36,7 @@ const story: Story = {
       detain: { gate: 'exit', until: 'another-exit', atMost: 1_200 },
       heal: ['stop'],
     },
-    { name: 'over', when: { on: 'event', type: 'exit', by: 'c1' }, let: [] },
+    { name: 'over', when: { on: 'event', type: 'exit', by: 'c1' }, atLatest: 2_000, let: [] },
   ],
   recovery: { grants: 2, within: 5_000 },
   coverage: { faultsMeetLiveLock: true },

@@ -3,11 +3,12 @@
  * to another contender.
  */
 import { defineScenario, holds, type Step, violates } from '../src/index.ts';
-import { B_ASKS, oneHolder } from './story-parts.ts';
+import { B_ASKS, oneHolder, TO_THE_END } from './story-parts.ts';
 
 const apart: Step = {
   name: 'apart',
   when: { on: 'event', type: 'enter', by: 'c1' },
+  detain: TO_THE_END,
   inject: { kind: 'cut', nodes: ['redis-3', 'redis-4', 'redis-5'], from: 'c1', direction: 'both' },
 };
 
@@ -27,10 +28,7 @@ export default defineScenario({
       needs: ['renewal'],
       // A slow machine must not look like a cut to nodes 1 and 2 as well.
       options: { nodeTimeout: '300' },
-      workload: oneHolder(3_000, {
-        hold: [9_000, 9_000],
-        extend: { every: 800, onRefusal: 'leave' },
-      }),
+      workload: oneHolder(3_000, { extend: { every: 800, onRefusal: 'leave' } }),
       steps: [
         apart,
         B_ASKS,
@@ -40,6 +38,8 @@ export default defineScenario({
           limit: 20_000,
           heal: ['apart'],
         },
+        // A lock that has waited for the silent nodes shows only now what it does with a minority.
+        { name: 'over', when: { on: 'event', type: 'exit', by: 'c1' }, atLatest: 6_000, let: [] },
       ],
       recovery: { grants: 2, within: 10_000 },
       coverage: { faultsMeetLiveLock: true },

@@ -43,6 +43,12 @@ export const THROUGH_FAILOVER = takingTurns(3, 60_000, [80, 160]);
 export const A_ASKS: Step = { name: 'a', when: { on: 'previous' }, let: ['c1'] };
 export const B_ASKS: Step = { name: 'b', when: { on: 'previous' }, let: ['c2'] };
 
+/**
+ * Keeps a holder inside for all steps, unless its lock tells it to leave. On a slow machine, a hold
+ * of a fixed length could be over before the step that shows its bug.
+ */
+export const TO_THE_END = { gate: 'exit', until: 'end', atMost: 120_000 } as const;
+
 /** c2 makes a few attempts while c1 holds the lock. */
 export const B_HAS_TRIED: Step = {
   name: 'tried',

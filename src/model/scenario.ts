@@ -193,15 +193,24 @@ export interface Detain {
   readonly gate: Extract<GateName, 'exit'>;
   /**
    * It stays until any other contender has left, until a named one has, or until the step is done.
-   * With `time-up`, it stays for all of `atMost`, even beside another holder.
+   * With `time-up`, it stays for all of `atMost`, even beside another holder. With `end`, it stays
+   * until the last step is done.
    */
-  readonly until: 'another-exit' | `exit of ${string}` | 'done' | 'time-up';
+  readonly until: 'another-exit' | `exit of ${string}` | 'done' | 'end' | 'time-up';
   /**
    * The holder leaves by itself after this time. It must be less than the lease, or the holder
    * overruns that.
    */
   readonly atMost: Millis;
 }
+
+/** Whether another contender's exit ends the detention. */
+export const awaitsExit = (until: Detain['until']): boolean =>
+  until === 'another-exit' || until.startsWith('exit of ');
+
+/** Whether the steps themselves end the detention, so that it adds no time to the run. */
+export const endsWithStep = (until: Detain['until']): boolean =>
+  until === 'done' || until === 'end';
 
 export type { FaultSpec };
 

@@ -12,7 +12,12 @@
 
 import { within } from '../../model/deadline.ts';
 import type { HistoryEvent } from '../../model/event.ts';
-import type { ContenderSettings, Detain, Step } from '../../model/scenario.ts';
+import {
+  type ContenderSettings,
+  type Detain,
+  endsWithStep,
+  type Step,
+} from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import type { ContenderControl } from '../../testbed/contender-control.ts';
 import { unlessLate } from '../../testbed/unless-late.ts';
@@ -53,6 +58,8 @@ export class Detention {
    * `enter`. Their present hold cannot trigger the step, so their exit gates close only after it.
    */
   #gatesToCloseAfterExit: { readonly names: Set<string>; readonly atMost: Millis } | undefined;
+  /** The holders that stay until the last step is done, whoever is detained after them. */
+  readonly #keptToEnd = new Set<string>();
   #released: Promise<void> = Promise.resolve();
 
   constructor(options: DetentionOptions, workload: ContenderSettings) {
@@ -91,7 +98,7 @@ export class Detention {
 
   /** Opens the gates that `prepare` has closed: the step goes on without its event. */
   cancel(step: Step): Promise<void> {
-    return this.#open(this.#candidatesOf(step));
+    return this.#open(this.#candidatesOf(step).filter((name) => !this.#keptToEnd.has(name)));
   }
 
   get #askers(): readonly string[] {
@@ -110,14 +117,15 @@ export class Detention {
   /**
    * Leaves this holder's exit gate closed, opens those of all others, and returns without waiting.
    * The holder is released when the exit that `until` names (`another-exit`, or `exit of c2`) has
-   * happened. With `until: 'done'` it stays until `release` is called. Either way, its gate opens
-   * by itself after `atMost`.
+   * happened. With `until: 'done'` it stays until `release` is called, and with `end` until `ended`
+   * is. In each case, its gate opens by itself after `atMost`.
    */
   async detain(step: string, holder: string, { until, atMost }: Detain): Promise<void> {
     const { watch, signal, observationsWritten } = this.#options;
     this.#holdObserver.detain(holder);
-    await this.#open(this.#askers.filter((name) => name !== holder));
-    if (until === 'done') return;
+    if (until === 'end') this.#keptToEnd.add(holder);
+    await this.#open(this.#askers.filter((name) => name !== holder && !this.#keptToEnd.has(name)));
+    if (endsWithStep(until)) return;
     const isOver = (): boolean => this.#holdObserver.isOver(holder, until);
     const releaseWhenOver = async (): Promise<void> => {
       if (!isOver()) await unlessLate(watch.next(isOver, atMost, signal), undefined, signal);
@@ -159,9 +167,10 @@ export class Detention {
     return this.#open(this.#askers);
   }
 
-  /** Resolves when the latest holder that was detained until another's exit has been released. */
-  ended(): Promise<void> {
-    return this.#released;
+  /** To be called after the last step. Resolves when every detained holder has been released. */
+  async ended(): Promise<void> {
+    await this.#open([...this.#keptToEnd]);
+    await this.#released;
   }
 
   async #close(names: readonly string[], atMost: Millis): Promise<void> {

@@ -12,6 +12,7 @@ import { MUTEX } from '../../model/contract.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import {
   askerNames,
+  awaitsExit,
   type ContenderSettings,
   type Detain,
   isContenderName,
@@ -201,7 +202,7 @@ export class HoldObserver {
     if (hold === undefined) return false;
     return (
       hold.end !== undefined ||
-      (until !== 'time-up' && includesAwaited(hold.exits, until)) ||
+      (awaitsExit(until) && includesAwaited(hold.exits, until)) ||
       this.#areAllOthersOutOfAttempts
     );
   }

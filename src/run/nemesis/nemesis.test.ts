@@ -49,6 +49,19 @@ describe('a trigger', () => {
     ]);
   });
 
+  it.each([
+    ['with `atLatest` takes', { atLatest: 60_000 }, true],
+    ['without `atLatest` does not take', { limit: 100 }, false],
+  ])('%s the earlier exit of an only attempt', async (_, limits, isWhole) => {
+    play = new Play({ contenders: 1, hold: [50, 50], roles: { c1: { attempts: 1 } } });
+    const whole = await play.runSteps(
+      60_000,
+      { name: 'wait', when: { on: 'time', at: 500 }, let: [] },
+      { name: 'over', when: { on: 'event', type: 'exit', by: 'c1' }, ...limits, let: [] },
+    );
+    expect(whole).toBe(isWhole);
+  });
+
   it('is not awaited any longer when the only attempt of its contender has failed', async () => {
     play = new Play({ hold: [500, 500], waiting: ['c2'], roles: { c2: { attempts: 1 } } });
     const whole = await play.runSteps(
@@ -127,6 +140,31 @@ describe('a detained holder', () => {
     expect(
       events.slice(events.indexOf('keep triggered'), events.indexOf('keep triggered') + 4),
     ).toEqual(['keep triggered', 'keep inject', 'keep proved', 'c1 exit']);
+  });
+
+  it('stays until the last step is done, although a later step has opened the gates', async () => {
+    play = new Play({ waiting: ['c2'] });
+    const detain = { gate: 'exit', until: 'end', atMost: 100_000 } as const;
+    await play.runSteps(
+      5_000,
+      { name: 'keep', when: moment, detain, let: [] },
+      {
+        name: 'nobody',
+        when: entered,
+        detain: { ...detain, until: 'done' },
+        atLatest: 300,
+        let: [],
+      },
+      { name: 'last', when: { on: 'previous', plus: 700 }, let: [] },
+    );
+    await play.stage.wait(1);
+    expect(story().slice(0, 5)).toEqual([
+      'c1 enter',
+      'keep triggered',
+      'nobody triggered',
+      'last triggered',
+      'c1 exit',
+    ]);
   });
 
   it('has tested nothing if it was released before the fault landed, and the history says so', async () => {

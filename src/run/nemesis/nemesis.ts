@@ -142,8 +142,8 @@ export class Nemesis {
    */
   #triggeredBy: string | undefined;
   #heldKey: string | undefined;
-  /** The lines with which contenders have ended their only attempt by themselves. */
-  readonly #earlyEnds: HistoryEvent[] = [];
+  /** The lines with which contenders have ended their only attempt. */
+  readonly #ends: HistoryEvent[] = [];
   readonly #activeEffects = new ActiveEffects();
   /** Acquires that failed since the step was armed, or since the last grant. */
   #refusals = 0;
@@ -225,10 +225,19 @@ export class Nemesis {
     this.#companions.see(event);
     this.#trials?.see?.(event);
     this.#countAttempts(event);
+    const isEnd = event.type === 'exit' || isRefusal(event);
+    if (isEnd && this.#hasOneAttempt(event.writer)) this.#ends.push(event);
+  }
+
+  /**
+   * The past ends that trigger this step. A hold that has simply run out before its step has tested
+   * nothing, unless that step would begin without the exit anyway.
+   */
+  #earlyEndsFor({ atLatest }: Step): HistoryEvent[] {
     // `lost`: its lock told it that it was lost. `left`: its program went on without waiting.
-    const hasLeftByItself = event.type === 'exit' && (event.lost || event.left);
-    const isEnd = hasLeftByItself || isRefusal(event);
-    if (isEnd && this.#hasOneAttempt(event.writer)) this.#earlyEnds.push(event);
+    return this.#ends.filter(
+      (event) => event.type !== 'exit' || event.lost || event.left || atLatest !== undefined,
+    );
   }
 
   #hasOneAttempt(asker: string): boolean {
@@ -333,7 +342,7 @@ export class Nemesis {
       start,
       periods: watch.run.holds.periods,
       ttl: story.workload.ttl,
-      earlyEnds: this.#earlyEnds,
+      earlyEnds: this.#earlyEndsFor(step),
       rulesOutTrigger: (event: HistoryEvent) => this.#losesOnlyAttempt(step, event),
       atGate: this.#acquireGates.waiting,
     };

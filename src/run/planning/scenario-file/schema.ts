@@ -222,16 +222,16 @@ const detain = z.strictObject({
   gate: z.literal('exit'),
   until: z
     .union([
-      z.enum(['another-exit', 'done', 'time-up']),
+      z.enum(['another-exit', 'done', 'end', 'time-up']),
       z
         .string()
         .regex(
           /^exit of c[1-9]\d*(?:\/[2-9])?$/,
-          'expected another-exit, exit of c2, done or time-up',
+          'expected another-exit, exit of c2, done, end or time-up',
         ),
     ])
     .describe(
-      'Until another contender has left (another-exit), a certain one has (exit of c2), this step is done, or all of atMost has passed (time-up).',
+      'Until another contender has left (another-exit), a certain one has (exit of c2), this step is done, the last step is done (end), or all of atMost has passed (time-up).',
     ),
   atMost: time.describe('The longest wait. Keep it below the lease, or the holder overruns it.'),
 });

@@ -7,7 +7,7 @@
  */
 
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
-import type { Detain, Step } from '../../../model/scenario.ts';
+import { awaitsExit, type Detain, type Step } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Detainer } from '../../../run/nemesis/detention.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
@@ -22,10 +22,7 @@ interface Detained {
   readonly enter: EventOf<'enter'>;
   /** The first of these to fire releases the holder. */
   readonly timers: NodeJS.Timeout[];
-  /**
-   * With `done`, the holder stays even if another instance enters. With any other value, it is let
-   * go `OVERLAP_TIME` after that.
-   */
+  /** A holder that waits for another's exit is let go `OVERLAP_TIME` after that has entered. */
   readonly until: Detain['until'];
 }
 
@@ -48,7 +45,7 @@ export class ApplicationDetention implements Detainer {
     if (event.type !== 'enter') return;
     this.#inside.set(event.writer, event);
     for (const [holder, { enter, timers, until }] of this.#detained) {
-      if (enter.key === event.key && until !== 'done' && until !== 'time-up') {
+      if (enter.key === event.key && awaitsExit(until)) {
         timers.push(setTimeout(() => this.release(holder), OVERLAP_TIME));
       }
     }

@@ -7,7 +7,7 @@
 import { applicationOf } from '../../../model/custom-lock.ts';
 import { AS_REQUESTED, decodeLease, type Lease } from '../../../model/lease.ts';
 import { duration, list } from '../../../model/phrases.ts';
-import { isLongWork, longestHold } from '../../../model/scenario.ts';
+import { endsWithStep, isLongWork, longestHold } from '../../../model/scenario.ts';
 import { patienceOf } from '../../../model/takeover-waits.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { RunPlan } from '../../../run/planning/plan-run.ts';
@@ -27,7 +27,7 @@ const timeWaitingForLease = ({ scenario, topology, story, workload }: RunPlan): 
   // A step may keep a holder inside until another contender has been in. If the lock works, none
   // gets in, and the step takes its whole time.
   const detentionTime = story.steps.reduce(
-    (sum, { detain }) => sum + (detain && detain.until !== 'done' ? detain.atMost : 0),
+    (sum, { detain }) => sum + (detain && !endsWithStep(detain.until) ? detain.atMost : 0),
     0,
   );
   // A killed holder leaves its key behind, which costs at least one lease.

@@ -123,7 +123,8 @@ const needsFullSemaphore = (story: Story): boolean =>
 
 /**
  * The companions can fill the semaphore around only one holder, so at most one step may detain a
- * holder.
+ * holder. One that stays to the end does not count, since its companions stay with it.
  */
 const canFillSemaphore = ({ steps }: Story): boolean =>
-  steps.some((step) => waitsFor(step, 'enter')) && steps.filter(({ detain }) => detain).length < 2;
+  steps.some((step) => waitsFor(step, 'enter')) &&
+  steps.filter(({ detain }) => detain && detain.until !== 'end').length < 2;
