@@ -31,12 +31,12 @@ const timeLimitInWords = (limit: Millis): string =>
 const lengthInWords = (time: Millis): string =>
   time < 3 * MINUTE ? duration(time) : `${Math.round(time / MINUTE)} min`;
 
-const timeSpentInWords = (timeSpent: TimeSpent, hasFailovers: boolean): string => {
+const timeSpentInWords = (timeSpent: TimeSpent): string => {
   const phases = PHASES.flatMap((phase) => {
     const time = timeSpent[phase];
     return time === undefined ? [] : `${PHASE_WORDS[phase]} (${lengthInWords(time)})`;
   });
-  return `It went to ${list(phases)}.${hasFailovers ? ' The failovers ran at the same time.' : ''}`;
+  return `It went to ${list(phases)}.`;
 };
 
 const adviceOnTime = (timeNeeded: TimeNeeded | undefined): string => {
@@ -49,19 +49,18 @@ const adviceOnTime = (timeNeeded: TimeNeeded | undefined): string => {
 };
 
 export const outOfTimeInWords = (
-  { timeLimit, timeSpent, timeNeeded, seenAtEnd = [], recovery }: TestFacts,
+  { timeLimit, timeSpent, timeNeeded, seenAtEnd = [] }: TestFacts,
   { hasLock }: SubjectWords,
 ) => {
   // Only the trials with a fault wait for the end of a lease, so a shorter lease would not have
   // sped up the races.
   const hasEndedInRaces = timeSpent?.races !== undefined && timeSpent.faults === undefined;
-  const hasFailovers = timeSpent?.races !== undefined && (recovery?.planned.length ?? 0) > 0;
   return {
     title: `The time ran out${timeLimit === undefined ? '' : ` (--for ${timeLimitInWords(timeLimit)})`}`,
     advice: adviceOnTime(timeNeeded),
     details: [
       ...seenAtEnd,
-      ...(timeSpent ? [timeSpentInWords(timeSpent, hasFailovers)] : []),
+      ...(timeSpent ? [timeSpentInWords(timeSpent)] : []),
       ...(hasLock && !hasEndedInRaces
         ? ['A shorter lease also saves time, since the test often waits for its end.']
         : []),

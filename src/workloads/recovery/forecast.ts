@@ -15,7 +15,7 @@ const MARGIN = 1.5;
 const NO_OUTAGES = { count: 0, time: 0 };
 
 export interface FirstStart {
-  /** With the setup. */
+  /** With the servers and the setup. */
   readonly took: Millis;
   readonly isCostly?: boolean | undefined;
   /** Its slow parts that fill the servers. */
@@ -45,7 +45,7 @@ const startInWords = ({ took, setups = [] }: FirstStart): string => {
       `${setup.name} took ${duration(setup.took)} and ${setup.isRepeated ? 'runs again for each start' : 'is not repeated'}`,
   );
   const ofSetups = parts.length > 0 ? `, of which ${parts.join(', while ')}` : '';
-  return `Your program started in ${duration(took)}${ofSetups}.`;
+  return `Your program and its servers started in ${duration(took)}${ofSetups}.`;
 };
 
 /** How much longer the failovers take if each instance recovers. */

@@ -216,7 +216,7 @@ export class RecoveryTest implements AsyncDisposable {
         host.record.addFailover(standIn.id);
         const added = counted(standIn);
         host.say(
-          `That freeze gave no answer, so the test also tries what happens if ${added.inWords}.`,
+          `The test could not judge your program after that freeze, so it also tries what happens if ${added.inWords}.`,
         );
         chains.playAlone(added);
       },
