@@ -5,7 +5,7 @@
 
 import type { SentRequest } from '../../play/stream/request-stream.ts';
 import { account, evenPart } from '../account/account.ts';
-import { type Gauge, identityOf } from './gauges.ts';
+import { type Gauge, shareIdOf } from './gauges.ts';
 import { type Counted, totalOf } from './measures.ts';
 import { countPieces } from './pieces/count-pieces.ts';
 import { ledgersOf } from './pieces/ledgers.ts';
@@ -92,6 +92,6 @@ export const countWork = (
     ...ledgers.flatMap((ledger) => countPieces(ledger, { ...reading, work })),
     ...untied.map((gauge) => totalCountOf(gauge, reading, firstRowsOf(gauge))),
   ];
-  const ofWork = new Set(work.map(identityOf));
-  return { reading, all, work: all.filter((gauge) => ofWork.has(identityOf(gauge))) };
+  const ofWork = new Set(work.map(shareIdOf));
+  return { reading, all, work: all.filter((gauge) => ofWork.has(shareIdOf(gauge))) };
 };

@@ -35,7 +35,7 @@ export interface Gauge extends Omit<Quantity, 'amount'> {
 }
 
 /** Each request may have its own share of one quantity. */
-export const identityOf = ({ id, requests }: Gauge): string => JSON.stringify([id, requests]);
+export const shareIdOf = ({ id, requests }: Gauge): string => JSON.stringify([id, requests]);
 
 const isNear = (one: number, other: number): boolean =>
   Math.abs(one - other) <= TOLERANCE * Math.max(1, Math.abs(other));

@@ -30,11 +30,13 @@ export type Shortfall = 'not-done' | 'dropped' | 'missing';
 const hasSurplusOf = (count: number, { all, reading }: ShortfallEvidence): boolean =>
   [...reading.after].some(([id, { kind }]) => {
     if (kind !== 'rows' && kind !== 'keys') return false;
-    const gauge = all.find((candidate) => candidate.id === id);
-    const surplus = gauge
-      ? (gauge.stored - totalOf(reading.requests, gauge.requests).sent) * gauge.step
-      : movedBetween(id, reading.before, reading.after);
-    return surplus >= count;
+    // A table that several requests fill has a gauge for the share of each.
+    const surpluses = all
+      .filter((gauge) => gauge.id === id)
+      .map((gauge) => (gauge.stored - totalOf(reading.requests, gauge.requests).sent) * gauge.step);
+    return surpluses.length > 0
+      ? surpluses.some((surplus) => surplus >= count)
+      : movedBetween(id, reading.before, reading.after) >= count;
   });
 
 /** Undefined unless rows, or their states, are missing. */

@@ -24,11 +24,12 @@ import {
   type Gauge,
   gaugesIn,
   hasGoneBack,
-  identityOf,
   lateGaugesIn,
   rowGaugeOf,
+  shareIdOf,
 } from './gauges.ts';
 import { isOff, totalOf } from './measures.ts';
+import { SAMPLE_SIZE } from './pieces/ledgers.ts';
 import { isOfKeys, type Quantities } from './quantities.ts';
 import { type Shortfall, shortfallOf } from './shortfall.ts';
 import {
@@ -39,8 +40,8 @@ import {
 } from './traffic-evidence.ts';
 import { workGaugesAmong } from './work-gauges.ts';
 
-const BATCH_SIZES = [1, 3];
-const WARM_UP = 4;
+/** They differ in size, and together they are a ledger's sample. */
+const BATCH_SIZES = [1, SAMPLE_SIZE - 1];
 /** How long an experiment waits for the work of its requests. A worker may poll every 15 s. */
 const SLOW_JOB: Millis = 20_000;
 /** A job that comes as often as a part of the work has then had its turn. */
@@ -87,7 +88,7 @@ export class WorkCounter {
     this.#whyUncounted ??= whyUnreadable(error);
   };
 
-  readonly #holds = (gauge: Gauge): boolean => !this.#refuted.has(identityOf(gauge));
+  readonly #holds = (gauge: Gauge): boolean => !this.#refuted.has(shareIdOf(gauge));
 
   /** Reads the data once. If that precedes the first request, late work is counted exactly. */
   async watch(): Promise<void> {
@@ -179,7 +180,7 @@ export class WorkCounter {
   /** A pool notices only at their next use that the test has closed some of its connections. */
   async #warmUp(): Promise<void> {
     for (const request of this.#stream.requestNames) {
-      const batch = await this.#sendBatch(request, WARM_UP, await this.#data.read());
+      const batch = await this.#sendBatch(request, SAMPLE_SIZE, await this.#data.read());
       // Their late work must not be counted with that of the stream.
       await this.#awaitWorkOf(batch, this.#workAmong(this.#gauges));
     }
@@ -265,7 +266,7 @@ export class WorkCounter {
       const sent = await this.#sendBatch(request, 2, await this.#data.read());
       const batch = await this.#awaitWorkOf(sent, suspects);
       for (const gauge of suspects)
-        if (!fitsBatch(gauge, batch)) this.#refuted.add(identityOf(gauge));
+        if (!fitsBatch(gauge, batch)) this.#refuted.add(shareIdOf(gauge));
     }
     await this.#refuteCleanedUp(suspects.filter((one) => this.#holds(one) && one.missing > 0));
   }
@@ -277,7 +278,7 @@ export class WorkCounter {
     const areAllCleanedUp = async (): Promise<boolean> => {
       const after = await this.#data.read();
       for (const gauge of short)
-        if (hasGoneBack(gauge, before, after)) this.#refuted.add(identityOf(gauge));
+        if (hasGoneBack(gauge, before, after)) this.#refuted.add(shareIdOf(gauge));
       return !short.some(this.#holds);
     };
     await this.#bed.until(areAllCleanedUp, CLEAN_UP_LIMIT, LOOK_INTERVAL);

@@ -10,7 +10,7 @@ import { type Link, linksBetween, type Piece, usualAmong } from './links.ts';
 import type { NewRows } from './row-log.ts';
 
 /** Before the stream, each request is sent so many times in a row. Those pieces show what is usual. */
-const SAMPLE_SIZE = 4;
+export const SAMPLE_SIZE = 4;
 
 export interface Entry {
   readonly piece: Piece;
@@ -115,8 +115,9 @@ const ledgerOf = (
       members.push(other);
     }
   }
-  const own = members.filter((member) => !mayBeShared(member, first, source));
-  const shared = new Set(members.flatMap((member) => (own.includes(member) ? [] : member.table)));
+  const { own = [], shared = [] } = Object.groupBy(members, (member) =>
+    mayBeShared(member, first, source) ? 'shared' : 'own',
+  );
   for (const member of own) unsorted.delete(member);
 
   const entries = pieces.map((piece, index) => {
@@ -130,7 +131,8 @@ const ledgerOf = (
   });
   const usual = entries.slice(0, sample.length).map(({ quantities }) => quantities);
   const gauges = usualGaugesOf(usual, first, source).map(
-    (gauge): Gauge => (shared.has(gauge.table ?? '') ? { ...gauge, isShare: true } : gauge),
+    (gauge): Gauge =>
+      shared.some(({ table }) => table === gauge.table) ? { ...gauge, isShare: true } : gauge,
   );
   return { first, gauges, loose, sample, entries: entries.slice(sample.length) };
 };
