@@ -8,12 +8,19 @@ import type { FaultSpan } from '../../history/fault-spans.ts';
 import type { Hold } from '../../history/hold.ts';
 import { lossOf } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
+import { NEVER } from '../../history/time-span.ts';
 import { reportsItsAttempt, type Turn } from '../../history/turn.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { duration, span } from '../../model/phrases.ts';
 import { isContenderName } from '../../model/scenario.ts';
 import { millisToNanos } from '../../model/time.ts';
-import { OUTPUT_DELAY, REACTION_TIME, RECORDING_LAG, ROUND_TRIP } from '../../model/tolerances.ts';
+import {
+  nearlyAll,
+  OUTPUT_DELAY,
+  REACTION_TIME,
+  RECORDING_LAG,
+  ROUND_TRIP,
+} from '../../model/tolerances.ts';
 import { workedOnAfter } from './allowances.ts';
 import { abandonedRenewal, shrinkingLease, stoppedRenewing } from './keep-renewing.ts';
 import type { WatchedLoss } from './losses.ts';
@@ -146,7 +153,9 @@ const cutShort = ({ turn, entry, change }: WatchedLoss, run: RunState): Accusati
   const timeLeft = before.at + millisToNanos(before.ttl) - last.at;
   const isUndisturbed =
     run.faults.disturbing(turn.process, 'servers', turn.from, change.at).length === 0;
-  const isCutShort = 10 * millisToNanos(last.ttl) < timeLeft;
+  // An acquire may set a long expiry first, and then the lease that the lock is known to have.
+  const leavesWholeLease = millisToNanos(last.ttl) >= nearlyAll(run.lock.lease ?? NEVER);
+  const isCutShort = 10 * millisToNanos(last.ttl) < timeLeft && !leavesWholeLease;
   if (!isCutShort || !isUndisturbed || workedOnAfter(turn, change.at, run) <= REACTION_TIME) {
     return undefined;
   }
