@@ -134,7 +134,7 @@ export interface LockTraits
   readonly leaseInValue?: true;
   /**
    * The value of LOCK_TTL_MS while the preflight measured its lease. It is set for an application,
-   * and on servers of an unknown protocol.
+   * on servers of an unknown protocol, and for a lock that computes its lease from `--ttl`.
    */
   readonly askedTtl?: Millis;
   /** The names of the user's servers, where no server shows the lock. */

@@ -204,6 +204,28 @@ it('a program that does not renew its lease: a scenario about renewal is skipped
   });
 });
 
+it.each([
+  ['1s', '2s', 1],
+  ['20s', '8s', 0],
+])(
+  'a program that adds a margin to its lease gets --ttl %s for work of %s',
+  async (ttl, work, exit) => {
+    const take =
+      'until redis-cli -u "$REDIS_URL" set orders $$ NX PX $((LOCK_TTL_MS + 200)) | grep -q OK; do sleep 0.05; done';
+    const release = `redis-cli -u "$REDIS_URL" eval "return redis.call('get', KEYS[1]) == ARGV[1] and redis.call('del', KEYS[1])" 1 orders $$`;
+    const script = `while true; do echo "try orders"; read x; ${take}; echo "enter orders"; read x; ${release}; done`;
+    const options = ['--on', 'single', '--infra', 'local', '--ttl', ttl, '--work', work];
+    using command = new RunningCommand(
+      ['run', 'long-work', ...options, '--', 'sh', 'worker.sh'],
+      {},
+      { 'worker.sh': script },
+    );
+    const { code, stdout, stderr } = await command.finished;
+    expect(stderr).not.toContain('ignores LOCK_TTL_MS');
+    expect(code, stdout).toBe(exit);
+  },
+);
+
 it('a program that ignores SIGTERM, and leaves child processes behind', async () => {
   const turn = `echo "try orders"; read x; until ${SET}; do sleep 0.01; done; echo "enter orders"; read x; redis-cli -u "$REDIS_URL" del orders >/dev/null`;
   const { stdout } = await runProgram(

@@ -24,7 +24,7 @@ import {
   hasExpired,
   keyOfLock,
   lastRemoval,
-  leaseOfFirstInstance,
+  leaseOfInstance,
   noKeyFound,
   RELEASE_LIMIT,
   releasedKeys,
@@ -124,7 +124,7 @@ export const inspectFirstHold = async (
   }
   // The lock is not granted again before the next period.
   await checkSecondInstanceAsks(bed, name, printedName);
-  return afterOneHold({ ...reported, key }, await leaseOfFirstInstance(bed, [held], key));
+  return afterOneHold({ ...reported, key }, await leaseOfInstance(bed, [held], key));
 };
 
 /**
@@ -159,7 +159,7 @@ const explainStayingKeys = async (
     // That is a bug for a run to prove, with a lease that is long enough to show it.
     say(keepsLockInWords(name));
     const key = keyOfLock(printedName, held, candidates);
-    const lease = await leaseOfFirstInstance(bed, [held], key);
+    const lease = await leaseOfInstance(bed, [held], key);
     const longLease = lease.kind === 'requested' ? fixedAt(PREFLIGHT_TTL) : lease;
     return afterOneHold({ ...reported, key, keepsLock: true }, longLease);
   }
@@ -192,7 +192,7 @@ const explainMissingKey = async (
     // A reentrant lock is acquired twice and released once before the instance enters. If that has
     // removed the key, the lock has broken the very promise under test, which a run must judge.
     if (contract?.reentrant && what === 'deleted') {
-      return afterOneHold({ ...reported, key }, await leaseOfFirstInstance(bed, [], key));
+      return afterOneHold({ ...reported, key }, await leaseOfInstance(bed, [], key));
     }
     // The key was the lock only if a second instance can now get in.
     bed.startSecondInstance();
@@ -223,7 +223,7 @@ const leaseOfSecondInstance = async (
   { held, candidates }: HeldKeys,
   requested: Millis | undefined,
 ): Promise<Millis | undefined> => {
-  const lease = await leaseOfFirstInstance(bed, [held], keyOfLock(printedName, held, candidates));
+  const lease = await leaseOfInstance(bed, [held], keyOfLock(printedName, held, candidates));
   const canUseShortLease = lease.kind === 'requested' && !clientsOf(on)?.sessions;
   return canUseShortLease ? shortLeaseOn(on, requested) : undefined;
 };

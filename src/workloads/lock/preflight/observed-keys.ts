@@ -162,19 +162,20 @@ export const changesUntil = (
   );
 
 /**
- * The lease of the first instance. On a busy machine, a reading comes seconds after the grant, and
+ * The lease of this instance. On a busy machine, a reading comes seconds after the grant, and
  * alone it would show a lease that is too short.
  */
-export const leaseOfFirstInstance = async (
+export const leaseOfInstance = async (
   bed: PreflightBed,
   readings: readonly Keys[],
   key: string,
+  { instance = FIRST_INSTANCE, since = 0, asked = PREFLIGHT_TTL } = {},
 ): Promise<Lease> => {
   await bed.catchUp();
   const grants = bed.events
-    .filter(({ type, writer }) => type === 'enter' && writer === FIRST_INSTANCE)
+    .filter(({ type, writer, at }) => type === 'enter' && writer === instance && at >= since)
     .flatMap((enter) => changesUntil(bed, key, enter).findLast(({ ttl }) => ttl) ?? []);
-  return observedLeaseOf(readings, key, grants);
+  return observedLeaseOf(readings, key, grants, asked);
 };
 
 /** A holder that renews its session does so before this share of the session's time is over. */

@@ -11,6 +11,7 @@ import { lockNameOf } from '../../../model/postgres-lock.ts';
 import type { Contract } from '../../../model/stored/contract.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
+import { leaseComputedFrom } from './computed-lease.ts';
 import type { FirstHold, SeenTraits } from './first-hold.ts';
 import { checkConfined } from './first-instance.ts';
 import { isLeaseNeeded } from './lease-experiments.ts';
@@ -19,7 +20,7 @@ import { HANDOVER_LIMIT, holdAgain } from './moves.ts';
 import {
   contentIn,
   expires,
-  leaseOfFirstInstance,
+  leaseOfInstance,
   leaseOfSession,
   RELEASE_LIMIT,
   remainingTtl,
@@ -64,7 +65,7 @@ export const inspectSecondHold = async (
   const leaseFromValue = leaseStoredIn(keysInSecondHold, key, bed.wall, on, contract);
   const leaseFromServer = session
     ? await leaseOfSession(bed, key, session)
-    : encodeLease(await leaseOfFirstInstance(bed, [keysInFirstHold, keysInSecondHold], key));
+    : encodeLease(await leaseOfInstance(bed, [keysInFirstHold, keysInSecondHold], key));
   // With `handOver`, the second instance gets the lock after the first. That shows whether a
   // repeated value is the same for all instances, and whether a confined lock stays within its key
   // there too.
@@ -104,11 +105,15 @@ export const inspectSecondHold = async (
   const measuredLease = needsExperiments
     ? await bed.restartingPrograms(() => completeLease(bed, lock, shownLease))
     : shownLease;
+  const computedLease = await bed.restartingPrograms(() =>
+    leaseComputedFrom(bed, options.ttl, key, measuredLease),
+  );
   await checkConfined(bed, name);
   const traits: LockTraits = {
     ...reported,
     key,
     ...measuredLease,
+    ...computedLease,
     ...(isPermanent(keysWhenFree, key) && { staysWhenFree: true }),
     sameValue:
       repeatsValue && (valueOfSecondInstance === undefined || valueOfSecondInstance === value),
