@@ -282,6 +282,12 @@ const gapsOfRun = ({ runs, isReplay }: CommandRuns, rows: readonly Tried[]): Gap
   ];
 };
 
+/** For an answer that stands without the table of the runs, which would show these. */
+export const gapsOfSkips = (skipped: CommandRuns['skipped']): Gap[] =>
+  [...grouped(skipped, ({ reason, inShort = reason }) => inShort)].map(([why, alike]) => ({
+    text: `${firstNames(alike.map(({ scenario }) => scenario))} (${why})`,
+  }));
+
 const FEWEST_REDLOCK_NODES = 3;
 
 /**

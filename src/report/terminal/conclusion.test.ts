@@ -167,3 +167,9 @@ it.each([60, 80, 100])('keeps within %i columns', (width) => {
   expect(inOneLine(text)).toContain('deploy needs much');
   expect(text.split('\n').filter((line) => line.length > width)).toEqual([]);
 });
+
+it('names a scenario that was asked for, and does not fit the lock', () => {
+  const reason = 'needs a lock that renews its lease';
+  const skipped = [{ scenario: 'late-extend', lock: LOCK, reason }];
+  expect(afterRun([SAFE], { skipped })).toContain(`Not tested – late-extend (${reason})`);
+});

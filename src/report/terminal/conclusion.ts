@@ -8,6 +8,7 @@
 
 import { SOUND_LOCKS } from '../../locks/built-in/catalogue.ts';
 import { answerOf } from '../answer/answer.ts';
+import { gapsOfSkips } from '../answer/gaps.ts';
 import type { DecidedProblem } from '../answer/problem.ts';
 import { isCustomLock } from '../outcome/limits.ts';
 import { byScenarioAndLock } from '../outcome/trials.ts';
@@ -49,7 +50,8 @@ export const renderConclusion = (
   // With `--trials`, several runs share a scenario and a lock.
   const hasTrials = byScenarioAndLock(runs).size < runs.length;
   if (test || (answer.lock?.isCustom && !hasTrials)) {
-    return renderFirstCrash(runs, style) + renderAnswer(answer, verbose, style);
+    const gaps = test ? answer.gaps : [...gapsOfSkips(skipped), ...answer.gaps];
+    return renderFirstCrash(runs, style) + renderAnswer({ ...answer, gaps }, verbose, style);
   }
   const isComparison = runs.length > 0 && runs.every(isCustomLock) && !hasTrials;
   const table = isComparison
