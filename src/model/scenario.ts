@@ -194,7 +194,7 @@ export interface Detain {
   /**
    * It stays until any other contender has left, until a named one has, or until the step is done.
    * With `time-up`, it stays for all of `atMost`, even beside another holder. With `end`, it stays
-   * until the last step is done.
+   * until the last step is done, and each fault with a duration is over.
    */
   readonly until: 'another-exit' | `exit of ${string}` | 'done' | 'end' | 'time-up';
   /**

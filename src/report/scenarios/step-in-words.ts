@@ -181,7 +181,7 @@ export const actionInWords = (step: Step): string => {
 const detainEndInWords = (until: Detain['until']): string => {
   if (until === 'another-exit') return 'another has left';
   if (until === 'done') return 'that is done';
-  if (until === 'end') return 'the last step is done';
+  if (until === 'end') return 'all steps are over';
   return `${until.slice('exit of '.length)} has left`;
 };
 

@@ -167,9 +167,14 @@ export class Detention {
     return this.#open(this.#askers);
   }
 
-  /** To be called after the last step. Resolves when every detained holder has been released. */
-  async ended(): Promise<void> {
-    await this.#open([...this.#keptToEnd]);
+  /**
+   * To be called after the last step. Resolves when every detained holder has been released.
+   * @param timedFaults settles when the faults that have a duration (`for`) are over
+   */
+  async ended(timedFaults: Promise<unknown>): Promise<void> {
+    await Promise.all(
+      [...this.#keptToEnd].map((holder) => timedFaults.then(() => this.release(holder))),
+    );
     await this.#released;
   }
 

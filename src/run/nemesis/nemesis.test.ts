@@ -167,6 +167,18 @@ describe('a detained holder', () => {
     ]);
   });
 
+  it('stays to the end of a fault that outlasts the last step', async () => {
+    play = new Play();
+    const detain = { gate: 'exit', until: 'end', atMost: 100_000 } as const;
+    const inject = { kind: 'stop-contender', contender: 'c2' } as const;
+    await play.runSteps(5_000, { name: 'stop', when: moment, detain, inject, for: 700 });
+    await play.stage.wait(1);
+    expect(story().filter((line) => /healed|c1 exit/.test(line))).toEqual([
+      'stop healed',
+      'c1 exit',
+    ]);
+  });
+
   it('has tested nothing if it was released before the fault landed, and the history says so', async () => {
     play = new Play();
     const { stop } = play.contenders;

@@ -200,7 +200,7 @@ export class Nemesis {
     }
     if (areGatesClosed) await this.#acquireGates.open();
     if (!succeeded) await this.#detention.releaseAll();
-    await this.#detention.ended();
+    await this.#detention.ended(Promise.allSettled(this.#selfHealing));
     await this.#companions.finish();
     return (await Promise.all(this.#selfHealing)).every((healed) => healed) && succeeded;
   }

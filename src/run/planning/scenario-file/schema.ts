@@ -231,7 +231,7 @@ const detain = z.strictObject({
         ),
     ])
     .describe(
-      'Until another contender has left (another-exit), a certain one has (exit of c2), this step is done, the last step is done (end), or all of atMost has passed (time-up).',
+      'Until another contender has left (another-exit), a certain one has (exit of c2), this step is done, all steps and their `for` are over (end), or all of atMost has passed (time-up).',
     ),
   atMost: time.describe('The longest wait. Keep it below the lease, or the holder overruns it.'),
 });
