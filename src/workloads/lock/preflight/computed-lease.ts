@@ -24,7 +24,10 @@ export const leaseComputedFrom = async (
   key: string,
   seen: LeaseTraits,
 ): Promise<LeaseTraits> => {
-  if (ttl === undefined || fixedLease(seen) === undefined || seen.leaseInValue) return {};
+  const seenLength = fixedLease(seen);
+  if (ttl === undefined || seenLength === undefined || seen.leaseInValue) return {};
+  // The experiments on such a lease have left the key of a killed holder behind.
+  if (seenLength > LONGEST_LEASE) return {};
   await release(bed, SECOND_INSTANCE);
   await bed.contenders.kill(SECOND_INSTANCE, 'the preflight killed it');
   const since = bed.now;
@@ -39,5 +42,5 @@ export const leaseComputedFrom = async (
       : fixedAt(session.ttl),
   );
   const length = fixedLease(lease);
-  return length === undefined || length === fixedLease(seen) ? {} : { ...lease, askedTtl: ttl };
+  return length === undefined || length === seenLength ? {} : { ...lease, askedTtl: ttl };
 };
