@@ -282,7 +282,7 @@ const gapsOfRun = ({ runs, isReplay }: CommandRuns, rows: readonly Tried[]): Gap
   ];
 };
 
-/** For an answer that stands without the table of the runs, which would show these. */
+/** Names the skipped scenarios, since the terminal shows no table of runs for a custom lock. */
 export const gapsOfSkips = (skipped: CommandRuns['skipped']): Gap[] =>
   [...grouped(skipped, ({ reason, inShort = reason }) => inShort)].map(([why, alike]) => ({
     text: `${firstNames(alike.map(({ scenario }) => scenario))} (${why})`,

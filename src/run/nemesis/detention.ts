@@ -58,7 +58,7 @@ export class Detention {
    * `enter`. Their present hold cannot trigger the step, so their exit gates close only after it.
    */
   #gatesToCloseAfterExit: { readonly names: Set<string>; readonly atMost: Millis } | undefined;
-  /** The holders that stay until the last step is done, whoever is detained after them. */
+  /** Contenders detained with `until: 'end'`. Later steps must not open their exit gates. */
   readonly #keptToEnd = new Set<string>();
   #released: Promise<void> = Promise.resolve();
 

@@ -34,7 +34,7 @@ export const leaseComputedFrom = async (
   bed.startSecondInstance(ttl);
   if ((await handTo(bed, SECOND_INSTANCE, LONGEST_LEASE)) === undefined) return {};
   const session = await bed.servers.session(key);
-  // With nothing asked for, any lease counts as fixed.
+  // `asked: 0` makes `leaseOfInstance` return the length, even if it is close to the request.
   const grant = { instance: SECOND_INSTANCE, since, asked: 0 };
   const lease = encodeLease(
     session?.ttl === undefined

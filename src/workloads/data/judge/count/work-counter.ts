@@ -40,7 +40,7 @@ import {
 } from './traffic-evidence.ts';
 import { workGaugesAmong } from './work-gauges.ts';
 
-/** They differ in size, and together they are a ledger's sample. */
+/** Two sizes tell a request's step from the clock's. Their sum must be a ledger's sample size. */
 const BATCH_SIZES = [1, SAMPLE_SIZE - 1];
 /** How long an experiment waits for the work of its requests. A worker may poll every 15 s. */
 const SLOW_JOB: Millis = 20_000;
